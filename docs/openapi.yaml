@@ -985,7 +985,7 @@ paths:
     post:
       operationId: eraseKey
       tags: [admin]
-      summary: Erase the history of one key from one partition, or from the Iceberg table
+      summary: Erase the history of one key from one partition, from the Iceberg table, or from backups
       description: |
         Appends a tombstone and stores an erasure request for it. Maintenance then removes every earlier record in this
         partition that has exactly this key, and removes the tombstone `delete.retention.ms` later. All other records
@@ -996,6 +996,10 @@ paths:
         partition, so send that request last. If the table's last run failed, was made by an earlier release, or found
         something that prevents rows from being removed, the erasure request is stored but the response is
         POLICY_VIOLATION.
+
+        With `backups`, nothing is removed now. For 35 days, a full restore then removes the key's earlier records from
+        all partitions, with their dead letters and Iceberg rows. This includes records that the topic has already lost,
+        for example to retention. Send that request first.
       requestBody:
         required: true
         content:
@@ -6244,6 +6248,7 @@ components:
         partition_id:
           $ref: "#/components/schemas/PartitionId"
         table: {type: boolean, description: "true in place of `partition_id`, for the rows of the Iceberg table"}
+        backups: {type: boolean, description: "true in place of `partition_id`, for everything that a restore brings back"}
         origins:
           description: |
             With `table`, only rows whose header `__dlq.errors.topic` names one of these topics go. A row without that header
@@ -6273,6 +6278,11 @@ components:
           required: [has_table]
           properties:
             has_table: {type: boolean}
+          additionalProperties: false
+        - type: object
+          required: [backups]
+          properties:
+            backups: {const: true}
           additionalProperties: false
     Deletion:
       type: object

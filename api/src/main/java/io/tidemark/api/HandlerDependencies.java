@@ -136,6 +136,12 @@ public record HandlerDependencies(
         return HttpErrorConverter.valueOf(log().topics().describe(request.topic()));
     }
 
+    List<Long> highWatermarksOf(Topic topic) {
+        return offsetsOf(topic).stream()
+                .map(each -> each.offsets().highWatermark())
+                .toList();
+    }
+
     /** Returns where each partition of a topic begins and ends. */
     List<PartitionOffsetsAndSize> offsetsOf(Topic topic) {
         return log().partitions().status(topic.namedPartitions()).stream()

@@ -73,9 +73,7 @@ final class TableRoutes {
         Optional<Topic> topic = origins.isEmpty()
                 ? Optional.of(service.topic(request))
                 : service.log().topics().describe(request.topic()).toOptional();
-        List<Long> ends = topic.map(service::offsetsOf).orElse(List.of()).stream()
-                .map(each -> each.offsets().highWatermark())
-                .toList();
+        List<Long> ends = topic.map(service::highWatermarksOf).orElse(List.of());
         Optional<StoredTable> table = Optional.empty();
         for (String origin : origins.isEmpty() ? List.of("") : origins) {
             table = tables.erase(request.topic(), topic, key, origin, ends);

@@ -16,6 +16,7 @@ import io.tidemark.api.json.DeleteRecordsJson;
 import io.tidemark.api.json.ErasureJson;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.PartitionOffsetsAndSize;
@@ -216,18 +217,31 @@ final class TopicRoutes {
     /** The log of changes gets the offset, and never the key. */
     private ApiReply eraseKey(ApiRequest request) {
         ErasureJson body = ErasureJson.read(request.text());
-        if (body.partition().isEmpty()) {
-            request.describeChange(Change.of("table", true));
-            return new TableRoutes(service).erase(request, body.key(), body.origins());
-        }
-        int partition = body.partition().get();
+        return switch (body.scope()) {
+            case PARTITION -> eraseFromPartition(request, body.partition().orElseThrow(), body.key());
+            case TABLE -> {
+                request.describeChange(Change.of("table", true));
+                yield new TableRoutes(service).erase(request, body.key(), body.origins());
+            }
+            case TOPIC -> eraseFromBackups(request, body.key());
+        };
+    }
+
+    private ApiReply eraseFromBackups(ApiRequest request, Bytes key) {
+        request.describeChange(Change.of("backups", true));
+        Topic topic = service.topic(request);
+        service.log().erasures().eraseFromBackups(topic, key, service.highWatermarksOf(topic));
+        return ApiReply.json(200, StrictJsonMapper.object().put("backups", true));
+    }
+
+    private ApiReply eraseFromPartition(ApiRequest request, int partition, Bytes key) {
         Change change = Change.of("partition", partition);
         request.describeChange(change);
         long offset = HttpErrorConverter.valueOf(service.log()
                 .erasures()
                 .erase(
                         new TopicPartition(request.topic(), partition),
-                        body.key(),
+                        key,
                         request.invocation().deadline()));
         request.describeChange(change.with("offset", offset));
         return ApiReply.json(

@@ -33,7 +33,7 @@ record ErasurePlanText(ErasurePlan plan) {
             reasons.add("The backup is older than " + ErasureRecord.RETENTION.toDays()
                     + " days, and erasures are recorded only for that long.");
         } else if (!plan.unrecorded().isEmpty()) {
-            reasons.add("These topics have had erasures without a record since the backup: "
+            reasons.add("These topics may have had erasures without a record since the backup: "
                     + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", "))
                     + ". Release 0.12.0 records none, and neither does an interrupted request.");
         }

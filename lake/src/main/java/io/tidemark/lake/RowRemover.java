@@ -6,6 +6,7 @@ import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.StoredTable;
+import io.tidemark.topic.TopicId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -216,13 +218,14 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
 
     private Predicate<StructLike> matcher(Schema schema, List<RowRemoval> requests) {
         Map<Bytes, List<RowRemoval>> byHash = requests.stream().collect(Collectors.groupingBy(RowRemoval::keyHash));
-        boolean hasSalted = requests.stream().anyMatch(RowRemoval::isSalted);
+        Set<TopicId> salts =
+                requests.stream().flatMap(request -> request.salt().stream()).collect(Collectors.toSet());
         int[] at = COLUMNS.stream()
                 .mapToInt(name -> TableSchema.positionOf(name, schema))
                 .toArray();
         return row -> {
             ByteBuffer key = row.get(at[2], ByteBuffer.class);
-            return hashesOf(key, hasSalted)
+            return hashesOf(key, salts)
                     .flatMap(hash -> byHash.getOrDefault(hash, List.of()).stream())
                     .anyMatch(each -> each.covers(row.get(at[0], Integer.class), row.get(at[1], Long.class))
                             && each.onlyFrom()
@@ -232,21 +235,20 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     }
 
     /** Returns all values of {@link RowRemoval#keyHash} that match a row with this key. */
-    private Stream<Bytes> hashesOf(@Nullable ByteBuffer key, boolean withSalted) {
+    private static Stream<Bytes> hashesOf(@Nullable ByteBuffer key, Set<TopicId> salts) {
         if (key == null) {
             return Stream.of(Bytes.EMPTY);
         }
         Bytes hash = Sha256.of(key.duplicate());
-        return withSalted
-                ? Stream.of(Bytes.EMPTY, hash, ErasureRecord.salted(stored.topicId(), hash))
-                : Stream.of(Bytes.EMPTY, hash);
+        return Stream.concat(
+                Stream.of(Bytes.EMPTY, hash), salts.stream().map(salt -> ErasureRecord.salted(salt, hash)));
     }
 
     private String originOf(StructLike row, Schema schema) {
         List<?> headers = row.get(TableSchema.positionOf(HEADERS, schema), List.class);
         return headers.stream()
                 .map(StructLike.class::cast)
-                .filter(header -> DeadLetterNames.QUEUE_ORIGIN_HEADER.equals(header.get(0, String.class)))
+                .filter(header -> DeadLetterNames.QUEUE_ORIGIN.topic().equals(header.get(0, String.class)))
                 .flatMap(header -> Stream.ofNullable(header.get(1, ByteBuffer.class)))
                 .map(name -> StandardCharsets.UTF_8.decode(name.duplicate()).toString())
                 .reduce(stored.topic().value(), (earlier, later) -> later);

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
-import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.ops.repair.LogSwitch;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
-import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
@@ -69,43 +67,6 @@ class RestoredLogRowsTest {
         assertThat(log.tables().removals(log.tables().find(topic.name()).orElseThrow()))
                 .hasSize(2)
                 .allMatch(RowRemoval::isDone);
-    }
-
-    /** The Iceberg table has not run since the erasure, so it has the rows as a backup of its files would. */
-    @ParameterizedTest
-    @ValueSource(strings = {"table", "table of the deleted topic", "topic after a drop of the table"})
-    void cutoverRemovesTheRestoredRowsOfAnErasedKeyAndNoLaterOnes(String erased) {
-        Bytes ann = Bytes.utf8("ann");
-        lake.append(ORDERS, 0, List.of(keyed("ann", "old"), keyed("bob", "other")));
-        lake.run();
-        TestEnvironment restored = lake.world.copyOfTable();
-        switch (erased) {
-            case "table" -> lake.log.tableAdmin().erase(topic.name(), Optional.of(topic), ann, "", List.of(3L));
-            case "table of the deleted topic" ->
-                lake.log.tableAdmin().erase(topic.name(), Optional.empty(), ann, "", List.of());
-            default -> {
-                lake.drop(ORDERS);
-                TestEnvironment.value(
-                        lake.log.erasures().erase(LakeFixture.partition(ORDERS, 0), ann, RequestDeadline.NONE));
-            }
-        }
-
-        new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(lake.world.items()));
-        var log = restored.process();
-        Bytes later = BatchWriter.plain(List.of(keyed("ann", "later")), Optional.empty());
-        TestEnvironment.value(TestEnvironment.produce(log, LakeFixture.partition(ORDERS, 0), later));
-        LakeReport report = new Lake(log.services(), lake.catalog(), lake.clock).run(() -> true);
-
-        assertThat(report.failedTables()).isEmpty();
-        assertThat(lake.copied().toString()).contains("other", "later").doesNotContain("old");
-        assertThat(log.tables().removals(log.tables().find(topic.name()).orElseThrow()))
-                .isNotEmpty()
-                .allMatch(RowRemoval::isDone);
-    }
-
-    private static NewRecord keyed(String key, String value) {
-        return new NewRecord(1, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8(value)), List.of());
     }
 
     @ParameterizedTest

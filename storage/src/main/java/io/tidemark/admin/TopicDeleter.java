@@ -8,6 +8,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -121,6 +122,7 @@ final class TopicDeleter {
      * when the topic name becomes free, no append to the old topic can succeed any more.
      */
     private void remove(Topic topic) {
+        new PartitionHeadStore(items).closeErasureChains(topic.partitions(), clock.instant());
         topics.forEachPartition(topic, partition -> items.delete(PartitionHead.key(partition), List.of()));
         removeHeadsOfInterruptedGrowth(topic);
         subscriptions.deleteAll(topic.id(), topic.name(), topic.partitionCount());

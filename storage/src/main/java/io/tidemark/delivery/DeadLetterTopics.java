@@ -35,11 +35,11 @@ import java.util.function.Predicate;
  * function has failed. Thread-safe.
  */
 public final class DeadLetterTopics {
-    private static final String HEADER_PREFIX = "tidemark-";
-    private static final String TOPIC = DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER;
+    private static final String HEADER_PREFIX = DeadLetterNames.SUBSCRIPTION_HEADER_PREFIX;
+    private static final String TOPIC = DeadLetterNames.SUBSCRIPTION_ORIGIN.topic();
     private static final String TOPIC_ID = HEADER_PREFIX + "topic-id";
-    private static final String PARTITION = HEADER_PREFIX + "partition";
-    private static final String OFFSET = HEADER_PREFIX + "offset";
+    private static final String PARTITION = DeadLetterNames.SUBSCRIPTION_ORIGIN.partition();
+    private static final String OFFSET = DeadLetterNames.SUBSCRIPTION_ORIGIN.offset();
     private static final String ERROR = HEADER_PREFIX + "error";
     private static final RecordHeader CONTENT_OMITTED = header(HEADER_PREFIX + "content", "omitted");
 

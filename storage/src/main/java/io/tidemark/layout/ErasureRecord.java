@@ -7,40 +7,44 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * The record that a key was erased, from which a restore repeats the erasure. Its item has the partition key {@code E},
- * and a sort key that begins with the time. It is not stored with its topic, because a restore can bring a deleted
- * topic back. It never changes, and releases before 0.13.0 never read this partition key.
+ * The record that a key was erased from a topic, from which a restore repeats the erasure. Its item has the partition
+ * key {@code E}, and a sort key that begins with the time. It is not stored with its topic, because a restore can bring
+ * a deleted topic back. It never changes, and releases before 0.13.0 never read this partition key.
  *
- * @param keyHash see {@link #hashOf}. It has no bytes if this record only {@linkplain InPartition accounts for a head}.
+ * @param keyHash see {@link #hashOf}
+ * @param origin in the scope {@link Scope#TABLE}, the only topic whose dead letters lose their rows; otherwise empty
+ * @param ends for each partition, the first offset that stays. No offset is used twice, so this separates the key's
+ *     earlier writes from its later ones.
  */
-public record ErasureRecord(long timeMs, TopicId topic, Bytes keyHash, Scope scope) {
+public record ErasureRecord(
+        long timeMs, TopicName topic, TopicId topicId, Bytes keyHash, Scope scope, String origin, List<Long> ends) {
     /** DynamoDB can restore a table to a time of this age. */
     public static final Duration RETENTION = Duration.ofDays(35);
 
     public static final String PARTITION_KEY = "E";
 
     private static final int ITEMS_PER_QUERY = 1_000;
-    private static final String PARTITION = "partition";
 
-    /** Where the key was erased. No offset is used twice, so the offsets separate its earlier and later writes. */
-    public sealed interface Scope {}
-
-    /**
-     * @param end the offset after the tombstone, and so the new value of {@code erased} in the head
-     * @param erasedBefore the value that {@code erased} had before. Each such value is the end of another record, so
-     *     the records form a chain. A broken chain shows an erasure without a record, such as one of release 0.12.0.
-     */
-    public record InPartition(int partition, long end, long erasedBefore) implements Scope {}
-
-    /** The components are those of a {@link RowRemoval}. */
-    public record InTable(String origin, List<Long> ends) implements Scope {}
+    /** What the caller has asked to erase. A restore must not remove more. Stored as the name in lower case. */
+    public enum Scope {
+        /** The records of one partition, and their dead letters. All other partitions have the end 0. */
+        PARTITION,
+        /** The rows of the topic's Iceberg table. */
+        TABLE,
+        /** The records of all partitions, their dead letters, and the Iceberg rows of both. */
+        TOPIC
+    }
 
     /** Returns the hash of a key, salted with the random id of its topic. */
     public static Bytes hashOf(TopicId topic, Bytes key) {
@@ -53,24 +57,53 @@ public record ErasureRecord(long timeMs, TopicId topic, Bytes keyHash, Scope sco
                 Bytes.concat(List.of(Bytes.utf8(topic.toString()), sha256)).asByteBuffer());
     }
 
+    /** Returns whether a topic, or its Iceberg table, can have data from before this erasure. */
+    public boolean canAffect(TopicId id, Instant createdAt) {
+        return id.equals(topicId) || createdAt.toEpochMilli() <= timeMs;
+    }
+
+    /** Returns the offset below which the key is erased in a restored partition. */
+    public long endIn(PartitionId partition) {
+        if (partition.topic().equals(topicId) && partition.partition() < ends.size()) {
+            return ends.get(partition.partition());
+        }
+        return endElsewhere();
+    }
+
+    /**
+     * Returns the end for a partition that {@link #ends} does not list, such as one of a deleted topic with the same
+     * name. It lies above each offset that was in use at the time of the erasure, and not above any later jump.
+     */
+    public long endElsewhere() {
+        if (scope == Scope.PARTITION) {
+            return 0;
+        }
+        return Math.max(DroppedOffsets.unusedOffsetAt(Instant.ofEpochMilli(timeMs)), DroppedOffsets.SHORTEST_JUMP);
+    }
+
+    /** Records that differ get different sort keys, also within one millisecond. */
     public ItemKey key() {
-        String target = switch (scope) {
-            case InPartition in -> in.partition() + "#" + in.end();
-            case InTable in -> "table#" + in.origin();
-        };
-        String hash = HexFormat.of().formatHex(keyHash.part(0, 8).toByteArray());
-        return new ItemKey(PARTITION_KEY, PartitionItemKeys.sortable(timeMs) + "#" + topic + "#" + target + "#" + hash);
+        Bytes content = Bytes.concat(List.of(keyHash, Bytes.utf8(scope + ":" + origin + ":" + TableItem.text(ends))));
+        String id = HexFormat.of().formatHex(Sha256.of(content.asByteBuffer()).toByteArray(), 0, 16);
+        return new ItemKey(PARTITION_KEY, PartitionItemKeys.sortable(timeMs) + "#" + id);
     }
 
     public static ItemRangeQuery all() {
-        return ItemRangeQuery.allOf(PARTITION_KEY, ITEMS_PER_QUERY);
+        return before("", Long.MAX_VALUE);
     }
 
     /** Returns the query for the records that are older than {@link #RETENTION}. */
     public static ItemRangeQuery expired(Instant now) {
-        long endMs = Math.max(0, now.minus(RETENTION).toEpochMilli());
+        return before("", now.minus(RETENTION).toEpochMilli());
+    }
+
+    /** Returns the query for the items whose sort key consists of this prefix, an earlier time, and any suffix. */
+    static ItemRangeQuery before(String prefix, long endMs) {
         return ItemRangeQuery.ascending(
-                PARTITION_KEY, PartitionItemKeys.sortable(0), PartitionItemKeys.sortable(endMs), ITEMS_PER_QUERY);
+                PARTITION_KEY,
+                prefix + PartitionItemKeys.sortable(0),
+                prefix + PartitionItemKeys.sortable(Math.max(0, endMs)),
+                ITEMS_PER_QUERY);
     }
 
     public void store(ItemStore items) {
@@ -78,31 +111,30 @@ public record ErasureRecord(long timeMs, TopicId topic, Bytes keyHash, Scope sco
     }
 
     public Item encode() {
-        ItemBuilder item = new ItemBuilder()
+        return new ItemBuilder()
                 .set("time", ItemValue.of(timeMs))
-                .set("topic", ItemValue.of(topic.toString()))
-                .set("hash", ItemValue.of(keyHash));
-        switch (scope) {
-            case InPartition in ->
-                item.set(PARTITION, ItemValue.of(in.partition()))
-                        .set("end", ItemValue.of(in.end()))
-                        .set("before", ItemValue.of(in.erasedBefore()));
-            case InTable in ->
-                item.set("origin", ItemValue.of(in.origin())).set("ends", ItemValue.of(TableItem.text(in.ends())));
-        }
-        return item.build();
+                .set("name", ItemValue.of(topic.value()))
+                .set("topic", ItemValue.of(topicId.toString()))
+                .set("hash", ItemValue.of(keyHash))
+                .set("scope", ItemValue.of(scope.name().toLowerCase(Locale.ROOT)))
+                .set("origin", ItemValue.of(origin))
+                .set("ends", ItemValue.of(TableItem.text(ends)))
+                .build();
     }
 
     /** @throws UnreadableItemException if the item is damaged, or newer than this release */
     public static ErasureRecord decode(ItemKey key, Item item) {
         AttributeReader read = ItemFormatVersion.read("erasure record " + key.sortKey(), item);
         try {
-            Scope scope = item.attribute(PARTITION).isPresent()
-                    ? new InPartition(
-                            Math.toIntExact(read.number(PARTITION)), read.number("end"), read.number("before"))
-                    : new InTable(read.text("origin"), TableItem.offsets(read.text("ends")));
-            return new ErasureRecord(read.number("time"), TopicId.parse(read.text("topic")), read.bytes("hash"), scope);
-        } catch (IllegalArgumentException | ArithmeticException e) {
+            return new ErasureRecord(
+                    read.number("time"),
+                    new TopicName(read.text("name")),
+                    TopicId.parse(read.text("topic")),
+                    read.bytes("hash"),
+                    Scope.valueOf(read.text("scope").toUpperCase(Locale.ROOT)),
+                    read.text("origin"),
+                    TableItem.offsets(read.text("ends")));
+        } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(read.name() + ": " + e.getMessage());
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.layout;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.Sha256;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
@@ -20,9 +21,9 @@ import java.util.stream.IntStream;
  *
  * @param keyHash the SHA-256 of the record key whose rows are removed. If it is empty, the rows of all keys are
  *     removed.
- * @param isSalted whether the hash is {@linkplain ErasureRecord#salted salted}, which is the case if a restore has
- *     created the request. Release 0.12.0 would match no row with such a hash, so these requests have sort keys outside
- *     the range that it reads.
+ * @param salt the {@linkplain ErasureRecord#salted salt} of the hash, which is present if a restore has created the
+ *     request. Release 0.12.0 would match no row with such a hash, so these requests have sort keys outside the range
+ *     that it reads.
  * @param origin restricts the request to dead letters that came from this topic. A row that is not a dead letter counts
  *     as coming from the table's own topic. If the origin is absent or an empty string, there is no restriction.
  * @param from the first offset to remove
@@ -34,7 +35,7 @@ import java.util.stream.IntStream;
 public record RowRemoval(
         TopicId topic,
         Bytes keyHash,
-        boolean isSalted,
+        Optional<TopicId> salt,
         Optional<String> origin,
         long from,
         List<Long> ends,
@@ -48,7 +49,8 @@ public record RowRemoval(
 
     /** Returns a request for the rows of one partition with offsets in {@code [from, end)}. */
     public static RowRemoval of(PartitionId id, Bytes keyHash, long from, long end) {
-        return new RowRemoval(id.topic(), keyHash, false, Optional.empty(), from, endsOf(id.partition(), end), "", 0);
+        return new RowRemoval(
+                id.topic(), keyHash, Optional.empty(), Optional.empty(), from, endsOf(id.partition(), end), "", 0);
     }
 
     /** Returns the {@link #ends} for a request that removes rows of only one partition. */
@@ -72,14 +74,14 @@ public record RowRemoval(
     }
 
     public RowRemoval at(String newCursor, long newSnapshot) {
-        return new RowRemoval(topic, keyHash, isSalted, origin, from, ends, newCursor, newSnapshot);
+        return new RowRemoval(topic, keyHash, salt, origin, from, ends, newCursor, newSnapshot);
     }
 
     public ItemKey key() {
         String source = origin.map(name -> name + ":").orElse("");
         Bytes rows = Bytes.concat(List.of(keyHash, Bytes.utf8(source + from + ":" + TableItem.text(ends))));
         String id = HexFormat.of().formatHex(Sha256.of(rows.asByteBuffer()).toByteArray(), 0, 16);
-        return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + (isSalted ? "~" : "") + id);
+        return new ItemKey(TableItem.PARTITION_KEY, "#" + topic + "#" + (salt.isPresent() ? "~" : "") + id);
     }
 
     public static ItemRangeQuery range(TopicId topic, int limit) {
@@ -89,8 +91,8 @@ public record RowRemoval(
     public Item encode() {
         ItemBuilder item = new ItemBuilder().set("hash", ItemValue.of(keyHash));
         origin.ifPresent(name -> item.set("origin", ItemValue.of(name)));
-        return item.setUnlessZero("salted", isSalted ? 1 : 0)
-                .set("from", ItemValue.of(from))
+        salt.ifPresent(id -> item.set("salt", ItemValue.of(id.toString())));
+        return item.set("from", ItemValue.of(from))
                 .set("ends", ItemValue.of(TableItem.text(ends)))
                 .set("cursor", ItemValue.of(cursor))
                 .set("snapshot", ItemValue.of(snapshot))
@@ -105,11 +107,19 @@ public record RowRemoval(
         return new RowRemoval(
                 topic,
                 hash,
-                read.numberOrZero("salted") != 0,
+                saltOf(read),
                 origin,
                 read.number("from"),
                 ends,
                 read.text("cursor"),
                 read.number("snapshot"));
+    }
+
+    private static Optional<TopicId> saltOf(AttributeReader read) {
+        try {
+            return read.optionalText(AttributePath.of("salt")).map(TopicId::parse);
+        } catch (IllegalArgumentException _) {
+            throw read.damaged("salt", "a topic id");
+        }
     }
 }

@@ -45,7 +45,8 @@
  * <tr><td>{@code O}</td><td>object key</td><td>{@link io.tidemark.layout.OrphanNotesItem}</td></tr>
  * <tr><td>{@code L}</td><td>table name</td><td>{@link io.tidemark.layout.TableItem}</td></tr>
  * <tr><td>same</td><td>{@code #<topic id>#<hash>}</td><td>{@link io.tidemark.layout.RowRemoval}</td></tr>
- * <tr><td>{@code E}</td><td>{@code <time>#<topic id>#…}</td><td>{@link io.tidemark.layout.ErasureRecord}</td></tr>
+ * <tr><td>{@code E}</td><td>{@code <time>#<hash>}</td><td>{@link io.tidemark.layout.ErasureRecord}</td></tr>
+ * <tr><td>same</td><td>{@code link#<time>#<topic id>#…}</td><td>{@link io.tidemark.layout.ErasureLink}</td></tr>
  * <tr><td>{@code G}</td><td>group id</td><td>{@link io.tidemark.layout.GroupItem}</td></tr>
  * <tr><td>{@code U}</td><td>{@code user#<name>}</td><td>{@link io.tidemark.layout.UserItem}</td></tr>
  * <tr><td>same</td><td>{@code acl#<hash>}</td><td>{@link io.tidemark.layout.AclItem}</td></tr>

@@ -2,6 +2,7 @@ package io.tidemark.partition;
 
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.layout.ErasureLink;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ConditionalWriteResult;
@@ -227,6 +228,14 @@ public final class PartitionHeadStore {
      */
     public Map<PartitionId, PartitionHead> pollAll(List<PartitionId> partitions) {
         return readAll(partitions, items::getAllEventuallyConsistent, (partition, head) -> {});
+    }
+
+    /**
+     * Call this before deleting the heads of a topic. A restore can bring the topic back, and must then know whether it
+     * has had erasures without a record.
+     */
+    public void closeErasureChains(List<PartitionId> partitions, Instant now) {
+        ErasureLink.closing(readAll(partitions), now).forEach(link -> link.store(items));
     }
 
     private Map<PartitionId, PartitionHead> readAll(

@@ -4,12 +4,15 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.layout.ErasureLink;
 import io.tidemark.layout.ErasureOrders;
 import io.tidemark.layout.ErasureOrders.Order;
 import io.tidemark.layout.ErasureOrders.State;
 import io.tidemark.layout.ErasureRecord;
+import io.tidemark.layout.ErasureRecord.Scope;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.RowRemoval;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -22,7 +25,6 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.retry.ConflictRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Takes orders to erase the history of a key, and says how far they are. Maintenance carries them out. Thread-safe. */
+/** Stores erasure requests, which maintenance carries out, and reports their progress. Thread-safe. */
 public record ErasureService(
         RecordProduceService records,
         TopicAndPartitionFinder partitions,
@@ -62,13 +64,28 @@ public record ErasureService(
                     heads.read(found.id()).map(head -> head.offsets().erased()).orElse(0L);
             // The record comes last. A backup that has it must also have the request, or nothing would erase the key.
             return request(found, partition, key, deadline).map(offset -> {
-                TopicId topic = found.id().topic();
-                var scope = new ErasureRecord.InPartition(partition.partition(), offset + 1, erasedBefore);
-                new ErasureRecord(environment.clock().millis(), topic, ErasureRecord.hashOf(topic, key), scope)
+                record(found.topic(), key, Scope.PARTITION, RowRemoval.endsOf(partition.partition(), offset + 1));
+                new ErasureLink(environment.clock().millis(), found.id(), erasedBefore, offset + 1)
                         .store(heads.items());
                 return offset;
             });
         });
+    }
+
+    /**
+     * Makes a later restore erase a key from all of a topic. That includes records that only a backup still has, for
+     * example because of a trim. It removes nothing from this log.
+     *
+     * @param ends the high watermark of each partition
+     */
+    public void eraseFromBackups(Topic topic, Bytes key, List<Long> ends) {
+        record(topic, key, Scope.TOPIC, ends);
+    }
+
+    private void record(Topic topic, Bytes key, Scope scope, List<Long> ends) {
+        Bytes hash = ErasureRecord.hashOf(topic.id(), key);
+        new ErasureRecord(environment.clock().millis(), topic.name(), topic.id(), hash, scope, "", ends)
+                .store(heads.items());
     }
 
     /**

@@ -37,15 +37,15 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
                 .map(topic.id().toString()::equals)
                 .orElse(record.timestampMs() >= topic.createdAt().toEpochMilli());
         if (!isOfThisTopic
-                || !topic.name().value().equals(headers.get(DeadLetterNames.QUEUE_ORIGIN_HEADER))
+                || !topic.name().value().equals(headers.get(DeadLetterNames.QUEUE_ORIGIN.topic()))
                 || !group.value().equals(headers.get(PREFIX + "group"))) {
             return Optional.empty();
         }
         try {
             return Optional.of(new DeadLetter(
                             record,
-                            Integer.parseInt(headers.getOrDefault(PREFIX + "partition", "")),
-                            Long.parseLong(headers.getOrDefault(PREFIX + "offset", "")),
+                            Integer.parseInt(headers.getOrDefault(DeadLetterNames.QUEUE_ORIGIN.partition(), "")),
+                            Long.parseLong(headers.getOrDefault(DeadLetterNames.QUEUE_ORIGIN.offset(), "")),
                             Long.parseLong(
                                     headers.getOrDefault(PREFIX + "timestamp", Long.toString(record.timestampMs()))),
                             Short.parseShort(headers.getOrDefault(DELIVERIES, ""))))

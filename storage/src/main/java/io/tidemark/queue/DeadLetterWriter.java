@@ -147,7 +147,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
         List<RecordHeader> headers = new ArrayList<>(content.headers());
         headers.removeIf(header -> header.name().startsWith(DeadLetterNames.QUEUE_HEADER_PREFIX));
         headers.add(new RecordHeader(
-                DeadLetterNames.QUEUE_ORIGIN_HEADER,
+                DeadLetterNames.QUEUE_ORIGIN.topic(),
                 Optional.of(Bytes.utf8(queue.topic().name().value()))));
         headers.add(header("partition", partition.number()));
         headers.add(header("offset", offset));

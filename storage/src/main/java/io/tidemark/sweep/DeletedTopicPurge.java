@@ -11,6 +11,7 @@ import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.queue.group.Group;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Deletes all items of deleted topics, and of topics whose creation failed. If a process has crashed while it was
@@ -127,11 +129,15 @@ public final class DeletedTopicPurge {
          */
         private boolean deleteItems(PendingTopicPurge entry) {
             subscriptions.deleteAll(entry.topic(), entry.name(), entry.partitionCount());
-            for (int i = 0; i < entry.partitionCount(); i++) {
-                items.delete(PartitionHead.key(new PartitionId(entry.topic(), i)), List.of());
+            List<PartitionId> partitions = IntStream.range(0, entry.partitionCount())
+                    .mapToObj(i -> new PartitionId(entry.topic(), i))
+                    .toList();
+            if (entry.cause() == PendingTopicPurge.Cause.DELETING) {
+                new PartitionHeadStore(items).closeErasureChains(partitions, now);
             }
-            for (int i = 0; i < entry.partitionCount(); i++) {
-                if (!deleteItems(PartitionItemKeys.everything(new PartitionId(entry.topic(), i), ITEMS_PER_QUERY))) {
+            partitions.forEach(partition -> items.delete(PartitionHead.key(partition), List.of()));
+            for (PartitionId partition : partitions) {
+                if (!deleteItems(PartitionItemKeys.everything(partition, ITEMS_PER_QUERY))) {
                     return false;
                 }
             }

@@ -1,6 +1,7 @@
 package io.tidemark.sweep;
 
 import io.tidemark.delivery.subscription.SubscriptionStore;
+import io.tidemark.layout.ErasureLink;
 import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.Subscription;
@@ -41,6 +42,7 @@ record ErasedDataExpiry(ItemStore items, RuntimeEnvironment environment, Instant
 
     void run() {
         forEach(ErasureRecord.expired(now), (key, _) -> items.delete(key, List.of()));
+        forEach(ErasureLink.expired(now), (key, _) -> items.delete(key, List.of()));
         forEach(
                 QueueFunctionItem.range(Optional.empty(), ITEMS_PER_QUERY),
                 (key, item) -> expireError(QueueFunctionItem.decode(key, item)));

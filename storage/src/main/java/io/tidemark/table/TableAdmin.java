@@ -5,6 +5,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.common.Sha256;
 import io.tidemark.concurrent.ParallelTaskRunner;
+import io.tidemark.layout.RowRemoval;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.table.TableStatus.State;
@@ -125,9 +126,15 @@ public final class TableAdmin {
     public Optional<StoredTable> erase(
             TopicName name, Optional<Topic> live, Bytes key, String origin, List<Long> ends) {
         Optional<StoredTable> found = tableOf(name).filter(table -> !table.dropping());
-        Bytes hash = Sha256.of(key.asByteBuffer());
-        List<Long> own = found.flatMap(table -> live.filter(table::belongsTo)).isPresent() ? ends : List.of();
-        found.ifPresent(table -> registry.requestErasure(table.topicId(), hash, origin, own));
+        // Without a table, the erasure is still recorded, because a restore can bring a dropped table back.
+        found.map(StoredTable::topicId).or(() -> live.map(Topic::id)).ifPresent(id -> {
+            List<Long> own = live.map(Topic::id).equals(Optional.of(id)) ? ends : List.of();
+            if (found.isPresent()) {
+                Bytes hash = Sha256.of(key.asByteBuffer());
+                registry.request(new RowRemoval(id, hash, Optional.empty(), Optional.of(origin), 0, own, "", 0));
+            }
+            registry.recordErasure(name, id, key, origin, own);
+        });
         return found;
     }
 

@@ -127,11 +127,10 @@ public final class TableRegistry {
         items.put(removal.key(), removal.encode(), List.of(ItemFormatVersion.absentCondition()));
     }
 
-    /** Requests the removal of a key's rows, and records that for a later restore. See {@link RowRemoval}. */
-    void requestErasure(TopicId topic, Bytes keyHash, String origin, List<Long> ends) {
-        request(new RowRemoval(topic, keyHash, false, Optional.of(origin), 0, ends, "", 0));
-        ErasureRecord.Scope rows = new ErasureRecord.InTable(origin, ends);
-        new ErasureRecord(clock.millis(), topic, ErasureRecord.salted(topic, keyHash), rows).store(items);
+    /** Records the erasure of a key's rows for a later restore. Call it after {@link #request}. */
+    void recordErasure(TopicName topic, TopicId id, Bytes key, String origin, List<Long> ends) {
+        Bytes hash = ErasureRecord.hashOf(id, key);
+        new ErasureRecord(clock.millis(), topic, id, hash, ErasureRecord.Scope.TABLE, origin, ends).store(items);
     }
 
     /** Call this before a table is created. It can copy records whose erasure has begun, and which found no table. */

@@ -3,6 +3,7 @@ package io.tidemark.topic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.Sha256;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,11 +23,12 @@ public final class DeadLetterNames {
     /** The prefix of the headers that a queue adds to a dead letter, as in KIP-1191. */
     public static final String QUEUE_HEADER_PREFIX = "__dlq.errors.";
 
-    /** The header that names the source topic of a queue's dead letter. */
-    public static final String QUEUE_ORIGIN_HEADER = QUEUE_HEADER_PREFIX + "topic";
+    /** The prefix of the headers that a subscription adds to a dead letter. */
+    public static final String SUBSCRIPTION_HEADER_PREFIX = "tidemark-";
 
-    /** The header that names the source topic of a subscription's dead letter. */
-    public static final String SUBSCRIPTION_ORIGIN_HEADER = "tidemark-topic";
+    public static final OriginHeaders QUEUE_ORIGIN = OriginHeaders.withPrefix(QUEUE_HEADER_PREFIX);
+    public static final OriginHeaders SUBSCRIPTION_ORIGIN = OriginHeaders.withPrefix(SUBSCRIPTION_HEADER_PREFIX);
+    public static final List<OriginHeaders> ORIGIN_HEADERS = List.of(QUEUE_ORIGIN, SUBSCRIPTION_ORIGIN);
 
     private static final int DIGEST_CHARS = 8;
     private static final Pattern WITH_DIGEST = Pattern.compile(".*-[0-9a-f]{" + DIGEST_CHARS + "}");
@@ -38,6 +40,13 @@ public final class DeadLetterNames {
 
     /** The subscription that writes to a dead-letter topic. */
     public record Owner(String topic, String subscription) {}
+
+    /** The names of the headers that say where the record of a dead letter was. */
+    public record OriginHeaders(String topic, String partition, String offset) {
+        private static OriginHeaders withPrefix(String prefix) {
+            return new OriginHeaders(prefix + "topic", prefix + "partition", prefix + "offset");
+        }
+    }
 
     private DeadLetterNames() {}
 

@@ -1,5 +1,7 @@
 package io.tidemark.topic;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,11 +19,19 @@ public record DroppedOffsets(List<Range> ranges) {
      */
     public static final long SHORTEST_JUMP = 2_000_000_000;
 
+    /** Offsets, schema ids and producer ids jump to the time that has passed since then. */
+    public static final Instant JUMP_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
     /** The offsets in {@code [from, to)}. */
     public record Range(long from, long to) {}
 
     public DroppedOffsets {
         ranges = List.copyOf(ranges);
+    }
+
+    /** Returns an offset that no partition has reached at this time: none takes a million records a second forever. */
+    public static long unusedOffsetAt(Instant time) {
+        return Math.max(0, ChronoUnit.MICROS.between(JUMP_EPOCH, time));
     }
 
     /**

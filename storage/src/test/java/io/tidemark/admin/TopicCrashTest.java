@@ -48,13 +48,15 @@ final class TopicCrashTest {
      *   <li>Read the topic.
      *   <li>Schedule the removal of its data.
      *   <li>Mark the topic as deleting.
+     *   <li>Read the heads.
+     *   <li>Store the closing erasure link.
      *   <li>Delete the head of each partition (one call each).
      *   <li>Check that no further partition has a head.
      *   <li>Look for subscriptions.
      *   <li>Delete the topic.
      * </ol>
      */
-    private static final int DELETE_CALLS = 6 + PARTITIONS;
+    private static final int DELETE_CALLS = 8 + PARTITIONS;
 
     @ParameterizedTest
     @EnumSource(Stop.class)

@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.layout.ErasureRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.topic.StoredTable;
 import java.time.Duration;
@@ -92,6 +94,9 @@ abstract class ErasureRoutesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'key':{'type':'STRING','data':'ann'}}                  | 400 | partition_id
             {'partition_id':0,'table':true}                         | 400 | either
+            {'table':true,'backups':true}                           | 400 | either
+            {'backups':false}                                       | 400 | either
+            {'backups':true,'origins':['a']}                        | 400 | origins needs table
             {'partition_id':0,'origins':['a']}                      | 400 | origins needs table
             {'table':true,'origins':['']}                           | 400 | name of a topic
             {'partition_id':0}                                      | 400 | key
@@ -125,6 +130,17 @@ abstract class ErasureRoutesTest {
         assertThat(tables.removals(table))
                 .singleElement()
                 .satisfies(request -> assertThat(request.ends()).containsExactly(3L, 0L));
+    }
+
+    @Test
+    void erasureFromBackupsIsRecordedWithTheEndsAndRemovesNothing() {
+        assertThat(ok(post("/keys:erase", "{'backups':true," + ANN + "}"))).hasToString("{\"backups\":true}");
+
+        maintainAfter(Duration.ZERO);
+        assertThat(api.get(ORDERS + "/records").json().path("data")).hasSize(3);
+        assertThat(ItemIterator.stream(env.items(), ErasureRecord.all(), ErasureRecord::decode))
+                .singleElement()
+                .satisfies(erasure -> assertThat(erasure.ends()).containsExactly(3L, 0L));
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class ApiRefusal extends CommandFailure {
     /** A user with rights for some names is denied a mistyped one, whether it exists or not. */
     @Override
     public String hint() {
-        if (body.path("error_name").asText().equals(ErrorName.UNKNOWN_FIELD.name())) {
+        if (refusesUnknownField()) {
             return " The API is older than this command. Upgrade it, or use the command of its release.";
         }
         if (body.path("error_name").asText().equals(ErrorName.DECIMAL_MARK_NEEDED.name())) {
@@ -53,6 +53,10 @@ public final class ApiRefusal extends CommandFailure {
     /** Returns whether the answer lacks Tidemark's error object, so that a gateway or a proxy has made it. */
     public boolean isFromGateway() {
         return body.path("error_code").asInt() == 0;
+    }
+
+    public boolean refusesUnknownField() {
+        return body.path("error_name").asText().equals(ErrorName.UNKNOWN_FIELD.name());
     }
 
     public boolean refusesPageToken() {

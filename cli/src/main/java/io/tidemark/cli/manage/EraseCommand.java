@@ -96,6 +96,11 @@ public final class EraseCommand implements Callable<Integer> {
         }
         if (!targets.isEmpty()) {
             confirmation.requireAlways(() -> "Erase " + String.join(", and ", targets) + "?");
+        }
+        // This removes nothing that can be read, so it needs no confirmation of its own. It comes before the
+        // tombstones, so that it covers no record that is written after them.
+        eraseFromBackups(copies);
+        if (!targets.isEmpty()) {
             if (!open.isEmpty()) {
                 tombstones.putAll(writeTombstones(copies, open.keySet(), outcome.hasDeadLetterTopics()));
             }
@@ -127,7 +132,7 @@ public final class EraseCommand implements Callable<Integer> {
                 throw e;
             }
             throw new CommandFailure(e.getMessage() + e.hint()
-                    + " If it was deleted, its table and dead letters can still have the key."
+                    + " If it was deleted, its backups, table and dead letters can still have the key."
                     + " Then create an empty topic with that name, and repeat this command.");
         }
         return configs;
@@ -145,6 +150,19 @@ public final class EraseCommand implements Callable<Integer> {
             listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
         }
         return tombstones;
+    }
+
+    private void eraseFromBackups(KeyCopies copies) {
+        try {
+            copies.send(topic, JsonNodeFactory.instance.objectNode().put("backups", true));
+            listing.summarize("A full restore will erase this key again.");
+        } catch (ApiRefusal e) {
+            if (!e.refusesUnknownField()) {
+                throw e;
+            }
+            listing.summarize(
+                    "The API is older than this command, and does not record erasures. Erase this key again after a restore.");
+        }
     }
 
     private void announceTombstones(ApiClient api) {

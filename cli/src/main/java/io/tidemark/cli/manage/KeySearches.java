@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class KeySearches {
     private static final int PAGE_RECORDS = 5_000;
     private static final List<String> ORIGINS =
-            List.of(DeadLetterNames.QUEUE_ORIGIN_HEADER, DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER);
+            List.of(DeadLetterNames.QUEUE_ORIGIN.topic(), DeadLetterNames.SUBSCRIPTION_ORIGIN.topic());
 
     private final TopicPages pages;
     private final Progress line;

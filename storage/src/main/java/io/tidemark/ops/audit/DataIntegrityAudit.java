@@ -4,6 +4,7 @@ import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
 import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.ErasureLink;
 import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LastMaintenanceRun;
@@ -185,6 +186,7 @@ public final class DataIntegrityAudit {
                 .ifPresent(item -> findings.decode("version of users and ACLs", () -> AccessVersion.decode(item)));
         items.get(QuotaItem.key()).ifPresent(item -> findings.decode("quotas", () -> QuotaItem.decode(item)));
         checkReadable(ErasureRecord.all(), ErasureRecord::decode, findings);
+        checkReadable(ErasureLink.all(), ErasureLink::decode, findings);
         new RegistryAudit(items, findings).check();
     }
 

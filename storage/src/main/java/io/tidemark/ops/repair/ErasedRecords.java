@@ -1,82 +1,57 @@
 package io.tidemark.ops.repair;
 
 import io.tidemark.common.Bytes;
-import io.tidemark.layout.ErasureRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.DeadLetterNames;
-import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.DeadLetterNames.OriginHeaders;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
- * Says which records of a restored log an erasure has removed after the backup. Does no I/O.
+ * Says which records of one restored topic an erasure has removed after the backup. Does no I/O.
  *
- * @param ends for each partition and key hash, the offset below which the key is erased
- * @param topics the ids of the restored topics, by name
+ * @param own the erasures in this topic
+ * @param sources the erasures in the topics whose dead letters this topic can have, by name
  */
-record ErasedRecords(Map<PartitionId, Map<Bytes, Long>> ends, Map<String, TopicId> topics) {
-    /** The headers that name the source topic of a dead letter. Those for its position have the same prefix. */
-    private static final List<String> ORIGIN_HEADERS =
-            List.of(DeadLetterNames.QUEUE_ORIGIN_HEADER, DeadLetterNames.SUBSCRIPTION_ORIGIN_HEADER);
-
-    static ErasedRecords of(List<ErasureRecord> erasures, List<Topic> topics) {
-        Map<PartitionId, Map<Bytes, Long>> ends = new HashMap<>();
-        for (ErasureRecord erasure : erasures) {
-            if (erasure.scope() instanceof ErasureRecord.InPartition in
-                    && !erasure.keyHash().isEmpty()) {
-                ends.computeIfAbsent(new PartitionId(erasure.topic(), in.partition()), _ -> new HashMap<>())
-                        .merge(erasure.keyHash(), in.end(), Math::max);
-            }
-        }
-        return new ErasedRecords(
-                ends,
-                topics.stream().collect(Collectors.toMap(topic -> topic.name().value(), Topic::id)));
+record ErasedRecords(TopicErasures own, Map<String, TopicErasures> sources) {
+    /** Picks the erasures that concern a topic, so the result stays equal if a key is erased elsewhere. */
+    static ErasedRecords of(Topic topic, Map<String, TopicErasures> byTopic) {
+        String name = topic.name().value();
+        Map<String, TopicErasures> sources = new HashMap<>(byTopic);
+        sources.keySet().removeIf(source -> !DeadLetterNames.canHoldRecordsOf(name, source));
+        return new ErasedRecords(byTopic.getOrDefault(name, TopicErasures.NONE), sources);
     }
 
-    boolean mayBeIn(Topic topic, PartitionId partition) {
-        return ends.containsKey(partition) || (!ends.isEmpty() && hasDeadLetters(topic));
-    }
-
-    /** Returns the offset below which a key is erased in a partition; empty if it was not erased there. */
-    Optional<Long> endOf(PartitionId partition, Bytes key) {
-        return Optional.ofNullable(ends.get(partition))
-                .map(keys -> keys.get(ErasureRecord.hashOf(partition.topic(), key)));
+    boolean mayBeIn(int partition) {
+        return own.affects(partition) || !sources.isEmpty();
     }
 
     /**
      * Returns whether a record is erased, or is the dead letter of an erased record. Such a dead letter has no erasure
      * of its own if it was trimmed or its topic was deleted between the backup and the erasure.
      */
-    boolean contains(Topic topic, PartitionId partition, StoredRecord record) {
+    boolean contains(int partition, StoredRecord record) {
         if (record.key().isEmpty()) {
             return false;
         }
         Bytes key = record.key().get();
-        return isErased(partition, record.offset(), key)
-                || (hasDeadLetters(topic)
-                        && ORIGIN_HEADERS.stream().anyMatch(name -> isOriginErased(record.headers(), name, key)));
+        return own.covers(partition, record.offset(), key)
+                || DeadLetterNames.ORIGIN_HEADERS.stream()
+                        .anyMatch(names -> isOriginErased(record.headers(), names, key));
     }
 
-    private boolean isErased(PartitionId partition, long offset, Bytes key) {
-        return endOf(partition, key).filter(end -> offset < end).isPresent();
-    }
-
-    private boolean isOriginErased(List<RecordHeader> headers, String topicHeader, Bytes key) {
-        TopicId topic = topics.get(lastText(headers, topicHeader));
-        if (topic == null) {
+    private boolean isOriginErased(List<RecordHeader> headers, OriginHeaders names, Bytes key) {
+        TopicErasures source = sources.get(lastText(headers, names.topic()));
+        if (source == null) {
             return false;
         }
-        String prefix = topicHeader.substring(0, topicHeader.lastIndexOf("topic"));
         try {
-            PartitionId origin = new PartitionId(topic, Integer.parseInt(lastText(headers, prefix + "partition")));
-            return isErased(origin, Long.parseLong(lastText(headers, prefix + "offset")), key);
-        } catch (IllegalArgumentException _) {
+            int partition = Integer.parseInt(lastText(headers, names.partition()));
+            return partition >= 0 && source.covers(partition, Long.parseLong(lastText(headers, names.offset())), key);
+        } catch (NumberFormatException _) {
             // Any producer can write such headers.
             return false;
         }
@@ -89,9 +64,5 @@ record ErasedRecords(Map<PartitionId, Map<Bytes, Long>> ends, Map<String, TopicI
                 .flatMap(RecordHeader::value)
                 .map(Bytes::utf8)
                 .orElse("");
-    }
-
-    private static boolean hasDeadLetters(Topic topic) {
-        return DeadLetterNames.isDeadLetterTopic(topic.name().value());
     }
 }

@@ -3,14 +3,12 @@ package io.tidemark.ops.repair;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.Lanes;
+import io.tidemark.layout.ErasureLink;
 import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureRecord;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PlacesCursor;
-import io.tidemark.layout.RowRemoval;
 import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
@@ -26,7 +24,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
-import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Instant;
@@ -34,14 +31,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Carries out an {@link ErasurePlan} in a restored log, before that log serves a request.
@@ -71,17 +67,19 @@ final class ErasureRepeater {
     private final PartitionHeadStore heads;
 
     /** The cutover searches while the old table still serves, and again when both tables are retired. */
-    private final Map<Search, Found> searched = new ConcurrentHashMap<>();
+    private final Map<Search, Matches> searched = new ConcurrentHashMap<>();
 
     /** @param end where the segments end. It tells a search from an earlier one, if the partition has grown since. */
     record Search(Topic topic, PartitionId partition, long start, long end, ErasedRecords erased) {}
 
     /**
-     * @param offsets for each segment with erased records, the offset of the last one
+     * What a search has found in its partition.
+     *
+     * @param lastOffsets for each segment with erased records, by its first offset, the offset of the last one
      * @param keys the keys that get a tombstone
      * @param tombstones those of unfinished erasure requests, which fail without them
      */
-    private record Found(NavigableSet<Long> offsets, Set<Bytes> keys, Set<Long> tombstones) {}
+    private record Matches(NavigableMap<Long, Long> lastOffsets, Set<Bytes> keys, Set<Long> tombstones) {}
 
     ErasureRepeater(ObjectStore objects, ItemStore items, ErasureService erasures, RuntimeEnvironment environment) {
         this.objects = objects;
@@ -94,11 +92,12 @@ final class ErasureRepeater {
     /** Finds the erased records. Only reads. Call it when all records are in segments, but before the gaps are left. */
     List<Search> search(ErasurePlan plan) {
         List<Topic> topics = LogSwitch.publicTopics(items);
-        ErasedRecords erased = ErasedRecords.of(plan.missing(), topics);
+        Map<String, TopicErasures> byTopic = TopicErasures.byName(plan.missing(), topics);
         List<Search> searches = new ArrayList<>();
         for (Topic topic : topics) {
+            ErasedRecords erased = ErasedRecords.of(topic, byTopic);
             List<PartitionId> partitions = topic.partitions().stream()
-                    .filter(partition -> erased.mayBeIn(topic, partition))
+                    .filter(partition -> erased.mayBeIn(partition.partition()))
                     .toList();
             heads.readAll(partitions)
                     .forEach((partition, head) -> searches.add(new Search(
@@ -112,48 +111,49 @@ final class ErasureRepeater {
         return searches;
     }
 
-    private Found resultOf(Search search) {
+    private Matches resultOf(Search search) {
         if (!searched.containsKey(search)) {
             searched.put(search, read(search));
         }
         return searched.get(search);
     }
 
-    private Found read(Search search) {
+    private Matches read(Search search) {
         PartitionId partition = search.partition();
         Set<Long> tombstones = ErasureOrders.read(items, partition).orders().stream()
                 .map(ErasureOrders.Order::offset)
                 .collect(Collectors.toSet());
-        Found found = new Found(new TreeSet<>(), new HashSet<>(), tombstones);
+        Matches matches = new Matches(new TreeMap<>(), new HashSet<>(), tombstones);
         LogIterator.ofSegments(items, partition, search.start(), search.end()).forEachRemaining(segment -> {
             for (List<BatchByteRange> chunk : BatchLoader.chunks(partition, List.of(segment), search.start())) {
                 for (StoredBatch batch : new BatchLoader(objects).load(chunk)) {
-                    forEachRecord(batch, record -> note(search, segment, record, found));
+                    forEachRecord(batch, record -> addIfErased(search, segment, record, matches));
                 }
             }
         });
-        return found;
+        return matches;
     }
 
-    private static void note(Search search, LogSegment segment, StoredRecord record, Found found) {
-        boolean isErased = isErased(search, found, record);
-        if (isErased) {
-            found.offsets().tailSet(segment.beginOffset()).clear();
-            found.offsets().add(record.offset());
+    private static void addIfErased(Search search, LogSegment segment, StoredRecord record, Matches matches) {
+        if (record.key().isEmpty()) {
+            return;
         }
-        record.key().ifPresent(key -> {
-            if (isErased && search.erased().endOf(search.partition(), key).isPresent()) {
-                found.keys().add(Bytes.copyOf(key.asByteBuffer()));
-            } else if (record.value().isPresent()) {
-                // A tombstone would also delete this later write.
-                found.keys().remove(key);
+        Bytes key = record.key().get();
+        if (isErased(search, matches, record)) {
+            matches.lastOffsets().put(segment.beginOffset(), record.offset());
+            // A dead letter that goes only because of its origin gets no tombstone, which would remove other records.
+            if (search.erased().own().covers(search.partition().partition(), record.offset(), key)) {
+                matches.keys().add(Bytes.copyOf(key.asByteBuffer()));
             }
-        });
+        } else if (record.value().isPresent()) {
+            // A tombstone would also delete this later write.
+            matches.keys().remove(key);
+        }
     }
 
-    private static boolean isErased(Search search, Found found, StoredRecord record) {
-        return search.erased().contains(search.topic(), search.partition(), record)
-                && !found.tombstones().contains(record.offset());
+    private static boolean isErased(Search search, Matches matches, StoredRecord record) {
+        return search.erased().contains(search.partition().partition(), record)
+                && !matches.tombstones().contains(record.offset());
     }
 
     /** The key of a transaction marker has the bytes of a small integer, so markers are left out. */
@@ -169,41 +169,39 @@ final class ErasureRepeater {
     /** Call this when the partitions have their gaps, because the tombstones need unused offsets. */
     void repeat(ErasurePlan plan, List<Search> searches, ReplacedLog replaced) {
         new Lanes(environment.executor(), PARTITIONS_AT_ONCE).forEach(searches, search -> {
-            Found found = resultOf(search);
-            if (!found.offsets().isEmpty()) {
-                erase(search, found);
+            Matches matches = resultOf(search);
+            if (!matches.lastOffsets().isEmpty()) {
+                erase(search, matches);
             }
         });
-        List<StoredTable> laterTables =
-                replaced.items().map(ErasurePlan::tablesOf).orElse(List.of());
-        for (StoredTable table : ErasurePlan.tablesOf(items)) {
-            boolean wasDropped =
-                    laterTables.stream().noneMatch(later -> later.createdAt().equals(table.createdAt()));
-            removeRows(table, wasDropped, plan);
-        }
-        new Lanes(environment.executor(), LogSwitch.AT_ONCE).forEach(plan.missing(), record -> record.store(items));
+        ErasedRows.requestRemovals(items, plan.missing());
+        List<ErasureLink> links = replaced.related()
+                .map(log -> new UnrecordedErasures(items, log).linksToCarry(items.now(environment.clock())))
+                .orElse(List.of());
+        Lanes writers = new Lanes(environment.executor(), LogSwitch.AT_ONCE);
+        writers.forEach(plan.missing(), record -> record.store(items));
+        writers.forEach(links, link -> link.store(items));
     }
 
-    private void erase(Search search, Found found) {
+    private void erase(Search search, Matches matches) {
         PartitionId partition = search.partition();
         long erasedBefore = heads.read(partition).orElseThrow().offsets().erased();
-        for (Bytes key : found.keys()) {
+        for (Bytes key : matches.keys()) {
             appendTombstone(new TopicPartition(search.topic().name(), partition.partition()), key);
         }
-        // Below this offset, maintenance rebuilds the key index, and the sweep does not keep replaced segments for
-        // long.
+        // Below "erased", maintenance rebuilds the key index, and the sweep deletes replaced segments early.
         PartitionHead head = heads.read(partition).orElseThrow();
-        long erased = Math.max(head.offsets().erased(), found.offsets().last() + 1);
+        long erased = Math.max(
+                head.offsets().erased(), matches.lastOffsets().lastEntry().getValue() + 1);
         heads.update(partition, head.raiseErased(erased));
         Instant now = items.now(environment.clock());
-        ErasureRecord.InPartition link = new ErasureRecord.InPartition(partition.partition(), erased, erasedBefore);
         if (erased > erasedBefore) {
-            new ErasureRecord(now.toEpochMilli(), partition.topic(), Bytes.EMPTY, link).store(items);
+            new ErasureLink(now.toEpochMilli(), partition, erasedBefore, erased).store(items);
         }
         PartitionMaintenanceTask due =
                 PartitionMaintenanceTask.exactly(search.topic().name(), partition, now);
         items.put(due.key(), due.encode(), List.of());
-        rewriteSegments(search, found);
+        rewriteSegments(search, matches);
     }
 
     /**
@@ -217,7 +215,7 @@ final class ErasureRepeater {
         }
     }
 
-    private void rewriteSegments(Search search, Found found) {
+    private void rewriteSegments(Search search, Matches matches) {
         PartitionId partition = search.partition();
         SegmentSwapper swapper = SegmentSwapper.open(
                 items, objects, environment, partition, search.topic().config().segmentCompression());
@@ -225,18 +223,18 @@ final class ErasureRepeater {
         swapper.allowGaps();
         // The batch locations in the time index name the old objects. Maintenance then adds the new ones.
         items.delete(PlacesCursor.key(partition), List.of());
-        for (long offset : found.offsets()) {
+        for (long offset : matches.lastOffsets().values()) {
             LogSegment old = SegmentFinder.containing(items, partition, offset).orElseThrow();
-            swapper.filter(old, batch -> withoutErased(search, found, batch))
+            swapper.filter(old, batch -> withoutErased(search, matches, batch))
                     .ifPresent(
                             result -> requireUnchanged(swapper.swap(List.of(old), result, swapper.state()), partition));
         }
     }
 
-    private static Optional<StoredBatch> withoutErased(Search search, Found found, StoredBatch batch) {
+    private static Optional<StoredBatch> withoutErased(Search search, Matches matches, StoredBatch batch) {
         Set<Long> erased = new HashSet<>();
         forEachRecord(batch, record -> {
-            if (isErased(search, found, record)) {
+            if (isErased(search, matches, record)) {
                 erased.add(record.offset());
             }
         });
@@ -253,49 +251,5 @@ final class ErasureRepeater {
         if (!isUnchanged) {
             throw new RepairException("another process changes the segments of partition " + partition);
         }
-    }
-
-    /** @param wasDropped whether the table was dropped after the backup, so that later erasures have left it out */
-    private void removeRows(StoredTable table, boolean wasDropped, ErasurePlan plan) {
-        List<Long> ends = endsOf(table);
-        for (ErasureRecord erasure : plan.missing()) {
-            if (!erasure.topic().equals(table.topicId()) || erasure.keyHash().isEmpty()) {
-                continue;
-            }
-            switch (erasure.scope()) {
-                case ErasureRecord.InTable in -> request(erasure, in.origin(), lowest(in.ends(), ends));
-                case ErasureRecord.InPartition in
-                when wasDropped -> request(erasure, "", lowest(RowRemoval.endsOf(in.partition(), in.end()), ends));
-                case ErasureRecord.InPartition _ -> {}
-            }
-        }
-    }
-
-    /** Returns where the partitions of a table's topic end; an empty list if that topic is deleted. */
-    private List<Long> endsOf(StoredTable table) {
-        return LogSwitch.publicTopics(items).stream()
-                .filter(table::belongsTo)
-                .flatMap(topic -> topic.partitions().stream())
-                .map(partition ->
-                        heads.read(partition).map(head -> head.offsets().high()).orElse(0L))
-                .toList();
-    }
-
-    /**
-     * Limits the ends of an erasure to those of the restored partitions. An empty list means all rows. That was right
-     * for a deleted topic, but it would also remove the rows that the restored topic gets later.
-     */
-    private static List<Long> lowest(List<Long> erased, List<Long> restored) {
-        if (erased.isEmpty() || restored.isEmpty()) {
-            return erased.isEmpty() ? restored : erased;
-        }
-        return IntStream.range(0, Math.min(erased.size(), restored.size()))
-                .mapToObj(i -> Math.min(erased.get(i), restored.get(i)))
-                .toList();
-    }
-
-    private void request(ErasureRecord erasure, String origin, List<Long> ends) {
-        RowRemoval rows = new RowRemoval(erasure.topic(), erasure.keyHash(), true, Optional.of(origin), 0, ends, "", 0);
-        items.put(rows.key(), rows.encode(), List.of(ItemFormatVersion.absentCondition()));
     }
 }

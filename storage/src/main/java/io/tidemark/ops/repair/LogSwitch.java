@@ -55,7 +55,6 @@ import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +86,6 @@ import java.util.stream.Stream;
 public final class LogSwitch {
     static final int ITEMS_PER_QUERY = 1_000;
     static final int AT_ONCE = 16;
-    private static final Instant YEAR_2026 = Instant.parse("2026-01-01T00:00:00Z");
 
     private final RetiredTable items;
     private final ObjectStore objects;
@@ -297,7 +295,7 @@ public final class LogSwitch {
 
     /** Returns the next offset of a partition whose old end is unknown. */
     private long endOfJump(long highestKnown) {
-        long jump = since2026(ChronoUnit.MICROS);
+        long jump = DroppedOffsets.unusedOffsetAt(items.now(environment.clock()));
         return jump > highestKnown ? jump : highestKnown + DroppedOffsets.SHORTEST_JUMP;
     }
 
@@ -405,7 +403,7 @@ public final class LogSwitch {
     }
 
     private long since2026(ChronoUnit unit) {
-        return Math.max(0, unit.between(YEAR_2026, items.now(environment.clock())));
+        return Math.max(0, unit.between(DroppedOffsets.JUMP_EPOCH, items.now(environment.clock())));
     }
 
     /**

@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The log that a restored log replaces, and whether it can tell what has happened since the backup.
@@ -47,11 +49,18 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
         return new ReplacedLog(isBehind(replaced.get(), restored) ? Kind.OUTDATED : Kind.CURRENT, replaced);
     }
 
-    /** Topic ids and the salts of passwords are random, so only copies of one log have the same. */
+    /**
+     * Topic ids and the salts of passwords are random, so only copies of one log have the same. The id of a deleted
+     * topic stays in its erasure links.
+     */
     static boolean isSameLog(ItemStore one, ItemStore other) {
+        Set<TopicId> linked = UnrecordedErasures.linksOf(other).stream()
+                .map(link -> link.partition().topic())
+                .collect(Collectors.toSet());
         return LogSwitch.topicsOf(one).stream()
-                        .anyMatch(topic ->
-                                other.get(PartitionHead.key(topic.partition(0))).isPresent())
+                        .anyMatch(topic -> linked.contains(topic.id())
+                                || other.get(PartitionHead.key(topic.partition(0)))
+                                        .isPresent())
                 || ItemIterator.stream(
                                 one,
                                 UserItem.range(LogSwitch.ITEMS_PER_QUERY),
@@ -61,12 +70,13 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
 
     private static boolean isBehind(ItemStore log, ItemStore backup) {
         Instant lastInService = lastInService(log);
+        Set<TopicId> live = LogSwitch.publicTopics(log).stream().map(Topic::id).collect(Collectors.toSet());
         for (Topic topic : LogSwitch.publicTopics(backup)) {
             Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(log).readAll(topic.partitions());
             boolean hasNeverSeenTopic = heads.isEmpty()
                     && topic.createdAt().isAfter(lastInService)
                     && log.get(PendingTopicPurge.key(topic.id())).isEmpty();
-            if (hasNeverSeenTopic) {
+            if (hasNeverSeenTopic || (live.contains(topic.id()) && lacksLastPartition(log, topic))) {
                 return true;
             }
             for (var inBackup :
@@ -79,6 +89,11 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
             }
         }
         return false;
+    }
+
+    /** A cutover creates heads for the partitions that it drops, so this does not hold before a rollback. */
+    private static boolean lacksLastPartition(ItemStore log, Topic topic) {
+        return log.get(PartitionHead.key(topic.partitions().getLast())).isEmpty();
     }
 
     /**
@@ -112,6 +127,11 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
     /** Returns the items if they show what has happened since the backup. */
     Optional<ItemStore> current() {
         return kind == Kind.CURRENT ? items : Optional.empty();
+    }
+
+    /** Returns the items if they are a copy of the same log as the backup. */
+    Optional<ItemStore> related() {
+        return kind == Kind.UNRELATED ? Optional.empty() : items;
     }
 
     /** Counts the offsets that only this log has. Call it after the restored log has got its gaps. */

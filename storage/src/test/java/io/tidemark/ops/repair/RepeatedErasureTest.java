@@ -19,12 +19,15 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.PlainObjects;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.nio.charset.StandardCharsets;
@@ -200,6 +203,22 @@ final class RepeatedErasureTest {
     }
 
     @Test
+    void erasureFromANewTopicWithTheSameNameSparesALaterWriteInALogThatHasMissedIt() {
+        RestorableLog restored = live.restoreAs("restored");
+        value(live.process().topics().delete(ORDERS.topic()));
+        Topic again = live.env.create("orders", 1, Map.of());
+        live.process().erasures().eraseFromBackups(again, Bytes.utf8("ann"), List.of(0L));
+        live.passes(Duration.ofMinutes(1));
+        restored.switchFrom(Optional.empty());
+        restored.append(10, "ann");
+        live.switchFrom(Optional.of(restored));
+
+        restored.switchFrom(Optional.of(live));
+
+        assertThat(keysOf(restored)).containsExactly("bob", "bob", "ann");
+    }
+
+    @Test
     void erasureIsRepeatedInATopicThatWasDeletedAfterIt() {
         RestorableLog restored = live.restoreAs("restored");
         erase(live, "ann");
@@ -233,9 +252,40 @@ final class RepeatedErasureTest {
                 .containsExactly(1L, 2L);
     }
 
+    @Test
+    void delayedDeadLetterOfAnErasedRecordDoesNotTakeThatOfALaterWriteAlong() {
+        TopicPartition letters = new TopicPartition(new TopicName("dlq.packers"), 0);
+        live.env.create("dlq.packers", 1, Map.of("retention.ms", "-1"));
+        RestorableLog restored = live.restoreAs("restored");
+        erase(live, "ann");
+        value(live.process().erasures().erase(letters, Bytes.utf8("ann"), RequestDeadline.NONE));
+        restored.switchFrom(Optional.empty());
+        long later = restored.head().offsets().high();
+        restored.append(10, "ann");
+        String prefix = "__dlq.errors.";
+        List<NewRecord> records = List.of(letter("ann", prefix, "orders", later), letter("ann", prefix, "orders", 0));
+        long first = value(TestEnvironment.produce(
+                        restored.process(), letters, BatchWriter.plain(records, Optional.empty())))
+                .baseOffset();
+        live.switchFrom(Optional.of(restored));
+
+        restored.switchFrom(Optional.of(live));
+        restored.live(3);
+
+        assertThat(restored.env.fetch(letters, first, 1 << 20).batches())
+                .flatExtracting(batch -> batch.records())
+                .extracting(StoredRecord::offset)
+                .containsExactly(first);
+    }
+
     private NewRecord letter(String key, String prefix, String origin) {
+        return letter(key, prefix, origin, 1);
+    }
+
+    private NewRecord letter(String key, String prefix, String origin, long offset) {
         NewRecord record = live.record(key, 10);
-        List<RecordHeader> headers = Stream.of(entry("topic", origin), entry("partition", "0"), entry("offset", "1"))
+        List<RecordHeader> headers = Stream.of(
+                        entry("topic", origin), entry("partition", "0"), entry("offset", "" + offset))
                 .map(each -> new RecordHeader(prefix + each.getKey(), Optional.of(Bytes.utf8(each.getValue()))))
                 .toList();
         return new NewRecord(record.timestampMs(), record.key(), record.value(), headers);
@@ -255,6 +305,58 @@ final class RepeatedErasureTest {
         assertThat(plan(after, live).isComplete()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void erasureWithoutARecordIsReportedAfterItsTopicWasPurged(boolean hasRecord) {
+        RestorableLog restored = live.restoreAs("restored");
+        if (hasRecord) {
+            erase(live, "ann");
+        } else {
+            eraseWithoutRecord(live, "ann");
+        }
+        value(live.process().topics().delete(ORDERS.topic()));
+        live.live(1);
+
+        assertThat(plan(restored, live).isComplete()).isEqualTo(hasRecord);
+    }
+
+    @Test
+    void topicThatRelease0120HasPurgedIsReported() {
+        RestorableLog restored = live.restoreAs("restored");
+        value(live.process().topics().delete(ORDERS.topic()));
+        live.live(1);
+        assertThat(plan(restored, live).isComplete()).isTrue();
+
+        // That release writes nothing under this partition key.
+        ItemIterator.stream(live.env.items(), ItemRangeQuery.allOf(ErasureRecord.PARTITION_KEY, 10), (key, _) -> key)
+                .forEach(key -> live.env.items().delete(key, List.of()));
+
+        assertThat(plan(restored, live).unrecorded()).containsExactly(ORDERS.topic());
+    }
+
+    @Test
+    void erasureInAnotherTopicDuringTheSearchDoesNotRepeatThatSearch() {
+        assertThat(objectReadsOfACutover(true)).isEqualTo(objectReadsOfACutover(false));
+    }
+
+    private static long objectReadsOfACutover(boolean erasesMeanwhile) {
+        RestorableLog old = newLog();
+        RestorableLog restored = old.restoreAs("restored");
+        erase(old, "ann");
+        old.env.create("other", 1, Map.of());
+        TopicPartition other = new TopicPartition(new TopicName("other"), 0);
+        FaultInjector calls = new FaultInjector();
+        if (erasesMeanwhile) {
+            calls.beforeFirst(
+                    call -> call.isFor(UnfinishedCopy.KEY) && call.isWrite(),
+                    () -> value(old.process().erasures().erase(other, Bytes.utf8("eve"), RequestDeadline.NONE)));
+        }
+        restored.switchFrom(Optional.of(old), calls);
+        return calls.calls().stream()
+                .filter(call -> call.kind() == StoreCall.CallType.GET_OBJECT)
+                .count();
+    }
+
     @Test
     void recordExpiresAfter35DaysAndAnOlderBackupIsReported() {
         RestorableLog restored = live.restoreAs("restored");
@@ -266,7 +368,7 @@ final class RepeatedErasureTest {
         live.passes(Duration.ofDays(2));
         live.maintain(StoreInterceptor.NONE);
 
-        assertThat(erasureRecordsOf(live)).isEmpty();
+        assertThat(live.env.scan().keySet()).noneMatch(key -> key.partitionKey().equals(ErasureRecord.PARTITION_KEY));
         assertThat(plan(restored, live).isBackupTooOld()).isTrue();
         assertThat(plan(live.restoreAs("recent"), live).isComplete()).isTrue();
     }
