@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "The old table then refuses all requests, and new records get offsets that it has not used. Maintenance deletes the"
                     + " objects that only the old table uses, after 24 hours at the earliest. If the command stops, run it again."
-                    + " To go back, run it for the old table. See docs/backup-and-restore.md.",
+                    + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
             "",
             "Example:",
             "  tidemark adopt-bucket --table orders-log-restored --bucket orders-log-1234"
@@ -185,19 +185,9 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (log.lacksObjects()) {
-            String repair = log.ownership().readAllMarks().stream()
-                    .filter(any -> old.isPresent())
-                    .flatMap(mark -> TableRestore.ofNewTable(text.table(), mark.tableName(), "restored").stream())
-                    .findFirst()
-                    .map(restore -> text.tidemark(
-                            "restore", restore.table(), "--time", restore.time().toString()))
-                    .or(() -> old.filter(table -> LogRepair.haveSameHistory(stores.objects(), stores.items(), table))
-                            .flatMap(ItemStore::tableName)
-                            .map(name -> text.tidemark("repair", text.table(), "--from-table", name)))
-                    .orElseGet(() -> text.tidemark("repair", text.table()));
             throw new CommandFailure(
                     "the table " + text.table() + " refers to missing objects. Check the name of the bucket."
-                            + " If it is right, repair the table first:\n  " + repair);
+                            + " If it is right, repair the table first:\n  " + repairCommand(log, stores, text, old));
         }
         if (!force && log.ownership().hasOnlyUnknownObjects()) {
             throw new CommandFailure(
@@ -206,13 +196,38 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
+    private static String repairCommand(
+            LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
+        if (old.isEmpty()) {
+            return text.tidemark("repair", text.table());
+        }
+        Optional<TableRestore> restore = log.ownership().readAllMarks().stream()
+                .flatMap(mark -> TableRestore.ofNewTable(text.table(), mark.tableName(), "restored").stream())
+                .findFirst();
+        if (restore.isPresent()) {
+            return text.tidemark(
+                    "restore",
+                    restore.get().table(),
+                    "--time",
+                    restore.get().time().toString());
+        }
+        if (LogRepair.haveSameHistory(stores.objects(), stores.items(), old.get())) {
+            return text.tidemark(
+                    "repair",
+                    text.table(),
+                    "--from-table",
+                    old.get().tableName().orElseThrow());
+        }
+        return text.tidemark("repair", text.table());
+    }
+
     private static Optional<LogSwitch.Outcome> adopt(LogSwitch log, Optional<ItemStore> old) {
         try {
             return log.adopt(old);
         } catch (RuntimeException e) {
             throw new CommandFailure(
                     e.getMessage()
-                            + "\nBoth tables may refuse all requests now. Run the command again, or go back by running it for the old table.");
+                            + "\nBoth tables may refuse all requests now. Run the command again, or roll back by running it for the old table.");
         }
     }
 

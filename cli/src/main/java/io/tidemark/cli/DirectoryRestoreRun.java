@@ -30,8 +30,9 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         out.flush();
         String question = "Replace the data in " + data + " with " + backup + "?";
         Optional<String> risk = preview.erasures().risk();
-        if (risk.isPresent()) {
-            confirmation.requireConsent(absence + describe(preview.replaced()) + risk.get(), question);
+        String mismatch = describeMismatch(preview.replaced());
+        if (risk.isPresent() || !mismatch.isEmpty()) {
+            confirmation.requireConsent((absence + mismatch + risk.orElse("")).strip(), question);
         } else {
             confirmation.require(() -> question);
         }
@@ -41,7 +42,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         out.println(absence + "Restored " + data + " from " + backup + ".");
         effects.forEach(out::println);
         replaced.ifPresent(old -> out.println("The earlier data is in " + old
-                + ". No erasure reaches it, so delete it when you are sure. To go back:\n  "
+                + ". No erasure reaches it, so delete it when you are sure. To roll back:\n  "
                 + RestoreText.shell(
                         List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
     }
@@ -53,7 +54,8 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         return new Preview(replaced.kind(), new ErasurePlanText(plan));
     }
 
-    private static String describe(ReplacedLog.Kind replaced) {
+    /** Returns why the backup may be the wrong one for the directory; empty if it fits. */
+    private static String describeMismatch(ReplacedLog.Kind replaced) {
         return switch (replaced) {
             case UNRELATED -> "The backup is of another log: it shares no topic with the directory. ";
             case OUTDATED -> "The directory is older than the backup. ";
@@ -88,7 +90,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
                 "Users, passwords and ACLs are those of the " + (outcome.hasOldUsers() ? "earlier data." : "backup."));
         lines.add(
                 outcome.jumpedPartitions() == 0
-                        ? "No offsets have jumped: each partition goes on at or just above its old end."
+                        ? "No offsets have jumped: each partition continues at or just above its old end."
                         : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
                                 + " whose old end is unknown.");
         new ErasurePlanText(outcome.erasures()).risk().ifPresent(lines::add);

@@ -13,6 +13,10 @@ import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,6 +37,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backup has the records a and b, and a topic for dead letters. The data directory also has c, d and e. */
 class RestoreDirectoryIT {
@@ -159,6 +165,48 @@ class RestoreDirectoryIT {
     }
 
     @Test
+    void groupSeekIntoATrimmedGapContinuesAtTheLogStart() throws Exception {
+        assertThat(restore(data(), backup()).err()).isEmpty();
+
+        try (LocalServer server = start(data())) {
+            write(server, "f", "g");
+            run(server, "topics", "trim", "orders", "--offset=6", "--yes");
+
+            assertThat(CommandResult.of("groups", "seek", "billing", "orders", "--offset=1", "--url=" + server.url())
+                            .err())
+                    .contains("has no offset 1");
+            assertThat(run(server, "groups", "seek", "billing", "orders", "--offset=2", "--yes"))
+                    .contains("\"offset\":6,");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"queues/packers", "subscriptions/mail"})
+    void seekOverHttpIntoATrimmedGapContinuesAtTheLogStart(String reader) throws Exception {
+        assertThat(restore(data(), backup()).err()).isEmpty();
+
+        try (LocalServer server = start(data());
+                HttpClient http = HttpClient.newHttpClient()) {
+            run(server, "subscriptions", "create", "orders", "mail", "--function=" + server.url() + "/none");
+            run(server, "subscriptions", "pause", "orders", "mail");
+            write(server, "f", "g");
+            run(server, "topics", "trim", "orders", "--offset=6", "--yes");
+            URI seek = server.url().resolve("/v3/clusters/local/topics/orders/" + reader + ":seek");
+
+            assertThat(seekTo(http, seek, 1)).contains("out of range");
+            assertThat(seekTo(http, seek, 2)).contains("\"lag\":2");
+        }
+    }
+
+    private static String seekTo(HttpClient http, URI seek, long offset) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(seek)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"partition_id\":0,\"offset\":" + offset + "}"))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    @Test
     void seekByCountsRecordsOnBothSidesOfTheGap() throws Exception {
         assertThat(restore(data(), backup()).err()).isEmpty();
 
@@ -204,6 +252,18 @@ class RestoreDirectoryIT {
         assertThat(CommandResult.of("restore", "--data=" + data(), "--from=" + newer, "--yes")
                         .out())
                 .contains("Offsets have jumped in 3 partitions");
+    }
+
+    @Test
+    void offsetsJumpIfOnlyANewPartitionShowsThatTheDirectoryIsOlder() throws Exception {
+        Path newer = root.resolve("newer");
+        CommandResult.of("copy", "--data=" + data(), "--to-data=" + newer);
+        try (LocalServer server = start(newer)) {
+            run(server, "topics", "configure", "orders", "--partitions=2", "--yes");
+        }
+
+        assertThat(restore(data(), newer).err()).contains("older than the backup", "A script needs --yes");
+        assertThat(restore(data(), newer, "--yes").out()).contains("Offsets have jumped in 3 partitions");
     }
 
     @Test
@@ -351,6 +411,29 @@ class RestoreDirectoryIT {
         try (LocalServer server = start(other)) {
             assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("theirs\n");
         }
+    }
+
+    @Test
+    void backupWithoutTopicsChangesNothingWithoutConfirmation() throws Exception {
+        Path empty = root.resolve("empty");
+        start(empty).close();
+
+        CommandResult refused = restore(data(), empty);
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("of another log", "A script needs --yes");
+        assertThat(data().toFile().list()).noneMatch(name -> name.startsWith("re"));
+    }
+
+    @Test
+    void erasuresOfAnotherLogAreNotRepeated() throws Exception {
+        Path other = root.resolve("other");
+        try (LocalServer server = start(other)) {
+            run(server, "topics", "create", "orders");
+            run(server, "erase", "orders", "--key=ann", "--yes");
+        }
+
+        assertThat(restore(other, backup(), "--yes").out()).contains("repeats 0 erasures");
     }
 
     @Test

@@ -306,13 +306,17 @@ public final class SubscriptionService {
                     }
                     long first = startFinder.find(found, partition, Settings.EARLIEST);
                     long end = startFinder.find(found, partition, Settings.LATEST);
-                    if (offset < first || offset > end) {
+                    DroppedOffsets gaps = reader.read(
+                                    found.partition(partition),
+                                    snapshot -> snapshot.head().offsets().dropped())
+                            .orElse(DroppedOffsets.NONE);
+                    if (gaps.hasMissedRecords(offset, first) || offset > end) {
                         return ResultOrError.failure(
                                 KafkaError.OFFSET_OUT_OF_RANGE,
                                 "Offset " + offset + " is out of range: the log start offset is " + first
                                         + " and the end offset is " + end + ".");
                     }
-                    move(subscription, found.partition(partition), offset, isForwardOnly);
+                    move(subscription, found.partition(partition), Math.max(offset, first), isForwardOnly);
                     return ResultOrError.of(subscription);
                 }));
     }

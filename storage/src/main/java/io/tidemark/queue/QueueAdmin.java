@@ -344,7 +344,8 @@ public final class QueueAdmin {
             for (ShareStore.Stored stored : shares.read(queue, List.copyOf(offsets.keySet()))) {
                 PartitionHead.Offsets log = stored.head().offsets();
                 long offset = Objects.requireNonNull(offsets.get(stored.number()));
-                if ((offset < log.low() && mode == Mode.EXACT) || offset > log.high()) {
+                boolean missesRecords = log.dropped().hasMissedRecords(offset, log.low());
+                if ((missesRecords && mode == Mode.EXACT) || offset > log.high()) {
                     return ResultOrError.failure(
                             KafkaError.OFFSET_OUT_OF_RANGE,
                             "Offset " + offset + " is out of range: the log start offset is " + log.low()

@@ -69,13 +69,13 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
         return nearest(records < 0 ? dropped.before(from, -records) : dropped.after(from, records));
     }
 
-    /** Returns the offset if it is in the range, or is its end. */
+    /** Returns the offset if it is in the range or is its end, and the start if only a gap lies in between. */
     long require(long offset) {
-        if (offset != nearest(offset)) {
+        if (dropped.hasMissedRecords(offset, start) || offset > end) {
             throw new CommandFailure("Partition " + partition + " of " + topic + " begins at offset " + start
                     + " and ends at " + end + ", so it has no offset " + offset + ".");
         }
-        return offset;
+        return nearest(offset);
     }
 
     /** Returns for each partition the offset of the first record at or after the time, or the end if there is none. */
