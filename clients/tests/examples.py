@@ -188,6 +188,8 @@ def wait_until(condition):
 def run_all(language):
     cursor = Path("cursor")
     assert "tea" in output(command(language, "start"))
+    if language == "java":
+        assert "tea" in output(command(language, "readme"))
     assert output(command(language, "write_event", {"id": "o-18", "item": "milk"})).strip().isdecimal()
 
     hour = output(command(language, "print_hour"))
