@@ -34,7 +34,7 @@ wait_for_endpoint() {
         [ "$attempt" != 1 ] || echo "localstack: waiting for $endpoint"
         sleep 1
     done
-    fail "$endpoint does not answer: start it with docker compose -f localstack/compose.yaml up -d"
+    fail "$endpoint is not responding: start it with docker compose -f localstack/compose.yaml up -d"
 }
 
 # Prints a -target option for each resource but those of the module's HTTP API, which the free LocalStack lacks.
@@ -54,12 +54,12 @@ with_progress() {
 case $command in
     apply)
         [ -f ../functions/target/function.zip ] ||
-            fail "there is no functions/target/function.zip: copy tidemark-functions-*.zip of the release there, or in a clone run ./mvnw -B package -DskipTests"
+            fail "functions/target/function.zip is missing: copy the release's tidemark-functions-*.zip to that path, or run ./mvnw -B package -DskipTests in a clone"
         ;;
     destroy) ;;
     *) fail "usage: localstack/deploy.sh [ENDPOINT [destroy]]" ;;
 esac
-command -v terraform >/dev/null || fail "terraform is missing; 1.11 or later: https://developer.hashicorp.com/terraform/install"
+command -v terraform >/dev/null || fail "terraform was not found; install version 1.11 or later from https://developer.hashicorp.com/terraform/install"
 wait_for_endpoint
 echo "localstack: preparing Terraform; the first time, it may download the AWS provider"
 # The lock file of an earlier run can name a provider that stack/versions.tf does not allow.
@@ -71,10 +71,10 @@ if [ "$command" = destroy ]; then
     exit
 fi
 
-echo "localstack: deploying, which takes a few minutes; the first time, LocalStack downloads the image for Java"
+echo "localstack: deploying, which takes a few minutes; the first time, LocalStack downloads the Java runtime image"
 targets=()
 while read -r target; do targets+=("$target"); done < <(without_http_api)
 with_progress apply "${targets[@]}"
 url=$(terraform -chdir=stack output -raw api_url)
-echo "localstack: the API is ready. To use it with the commands:"
+echo "localstack: the API is ready. To use it with the CLI:"
 echo "export TIDEMARK_URL=$url"

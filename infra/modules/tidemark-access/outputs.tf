@@ -4,7 +4,7 @@ output "policy_json" {
 
   precondition {
     condition     = length(local.statements) > 0
-    error_message = "This policy would allow nothing, and IAM refuses such a policy. Name a topic in write, read, erase or load, a queue in work, or a subscription in replay."
+    error_message = "This policy would allow nothing, and IAM rejects empty policies. Specify a topic in write, read, erase or load, a queue in work, or a subscription in replay."
   }
 
   precondition {

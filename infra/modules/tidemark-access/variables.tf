@@ -5,7 +5,7 @@ variable "api_execution_arn" {
 
   validation {
     condition     = can(regex("^arn:aws[a-z-]*:execute-api:[a-z0-9-]+:[0-9]{12}:[a-z0-9]+/[\\w$-]+$", var.api_execution_arn))
-    error_message = "api_execution_arn must be the output api_execution_arn of the module tidemark. It ends with the stage, such as arn:aws:execute-api:eu-central-1:111122223333:abc123/$default."
+    error_message = "api_execution_arn must be the api_execution_arn output of the tidemark module. It ends with the stage, such as arn:aws:execute-api:eu-central-1:111122223333:abc123/$default."
   }
 }
 
@@ -34,7 +34,7 @@ variable "write" {
 
   validation {
     condition     = alltrue([for topic in var.write : can(regex(local.topic_name, topic))])
-    error_message = "write must have whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
+    error_message = "write must list full topic names, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 }
 
@@ -46,7 +46,7 @@ variable "read" {
 
   validation {
     condition     = alltrue([for topic in var.read : can(regex(local.topic_name, topic))])
-    error_message = "read must have whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
+    error_message = "read must list full topic names, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 }
 
@@ -58,7 +58,7 @@ variable "work" {
 
   validation {
     condition     = alltrue([for topic in keys(var.work) : can(regex(local.topic_name, topic))])
-    error_message = "The keys of work must be whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
+    error_message = "The keys of work must be full topic names, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 
   validation {
@@ -77,7 +77,7 @@ variable "erase" {
 
   validation {
     condition     = alltrue([for topic in var.erase : can(regex(local.topic_name, topic))])
-    error_message = "erase must have whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
+    error_message = "erase must list full topic names, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 }
 
@@ -89,7 +89,7 @@ variable "load" {
 
   validation {
     condition     = alltrue([for topic in var.load : can(regex(local.topic_name, topic))])
-    error_message = "load must have whole names of topics, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
+    error_message = "load must list full topic names, without wildcards: 1 to 249 letters, digits, '.', '_' or '-'."
   }
 }
 
@@ -104,6 +104,6 @@ variable "replay" {
       for topic, names in var.replay :
       try(can(regex(local.topic_name, topic)) && length(names) > 0 && alltrue([for name in names : can(regex("^[\\w-]{1,57}$", name))]), false)
     ])
-    error_message = "replay must have whole names of topics, each with at least one subscription of 1 to 57 letters, digits, '_' or '-'."
+    error_message = "replay must list full topic names, each with at least one subscription of 1 to 57 letters, digits, '_' or '-'."
   }
 }

@@ -3,7 +3,7 @@
 locals {
   alarms = {
     dead-letters = {
-      description = "A maintenance run failed, or a function could not be called: see the queue ${local.dead_letter_name}"
+      description = "A maintenance run failed, or a function could not be invoked: see the SQS queue ${local.dead_letter_name}"
       namespace   = "AWS/SQS"
       metric      = "ApproximateNumberOfMessagesVisible"
       dimensions  = { QueueName = local.dead_letter_name }
@@ -21,12 +21,12 @@ locals {
       threshold   = 1
     }
     maintenance-duration = merge(local.slow["maintenance"], {
-      description = "Maintenance has a backlog: some of its runs in each of the last three hours took too long. Raise the input maintenance_helpers."
+      description = "Maintenance has a backlog: some of its runs in each of the last three hours took too long. Raise the maintenance_helpers input."
       # A run reports its duration when it ends. Long runs end less than once in five minutes.
       period = 3600
     })
-    produce-duration = merge(local.slow["produce"], { description = "Slow writes for fifteen minutes" })
-    lookup-duration  = merge(local.slow["lookup"], { description = "Slow lookups for fifteen minutes" })
+    produce-duration = merge(local.slow["produce"], { description = "Write latency has been high for fifteen minutes" })
+    lookup-duration  = merge(local.slow["lookup"], { description = "Lookup latency has been high for fifteen minutes" })
   }
 
   # Alarms on the duration of a function. Three periods in a row must be too slow.
@@ -71,7 +71,7 @@ resource "aws_cloudwatch_metric_alarm" "maintenance_lag" {
   count = length(var.alarm_topic_arns) > 0 && var.metrics_namespace != "" ? 1 : 0
 
   alarm_name          = "${var.name}-maintenance-lag"
-  alarm_description   = "Maintenance has a backlog: its oldest work has been due for ${2 * var.alarm_thresholds.maintenance_missing_minutes} minutes. Raise the input maintenance_helpers, or memory_mb if the log says that compaction ran out of time."
+  alarm_description   = "Maintenance has a backlog: its oldest work has been due for ${2 * var.alarm_thresholds.maintenance_missing_minutes} minutes. Raise the maintenance_helpers input, or memory_mb if the log says that compaction ran out of time."
   namespace           = var.metrics_namespace
   metric_name         = "MaintenanceLag"
   dimensions          = { FunctionName = local.function_names["maintenance"] }
@@ -91,7 +91,7 @@ resource "aws_cloudwatch_metric_alarm" "api" {
   count = length(var.alarm_topic_arns) > 0 ? 1 : 0
 
   alarm_name          = "${var.name}-api-server-errors"
-  alarm_description   = "The API answered at least ${var.alarm_thresholds.api_server_errors} requests with 5xx in five minutes"
+  alarm_description   = "The API returned at least ${var.alarm_thresholds.api_server_errors} 5xx responses in five minutes"
   namespace           = "AWS/ApiGateway"
   metric_name         = "5xx"
   dimensions          = { ApiId = aws_apigatewayv2_api.this.id, Stage = local.stage }

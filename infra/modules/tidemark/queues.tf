@@ -39,7 +39,7 @@ resource "aws_cloudwatch_metric_alarm" "queue_lag" {
   for_each = { for key, queue in var.queue_lag_alarms : key => queue if queue.lag != null }
 
   alarm_name          = "${var.name}-queue-lag-${each.key}"
-  alarm_description   = "A queue is ${each.value.lag} offsets behind, or nothing measures its lag: run tidemark queues describe ${each.value.topic} ${each.value.group}"
+  alarm_description   = "A queue is ${each.value.lag} offsets behind, or its lag metric is missing: run tidemark queues describe ${each.value.topic} ${each.value.group}"
   namespace           = var.metrics_namespace
   metric_name         = "QueueLag"
   dimensions          = { FunctionName = local.function_names["admin"], Queue = "${each.value.topic}/${each.value.group}" }
@@ -61,7 +61,7 @@ resource "aws_cloudwatch_metric_alarm" "queue_lag_seconds" {
   for_each = { for key, queue in var.queue_lag_alarms : key => queue if queue.lag_seconds != null }
 
   alarm_name          = "${var.name}-queue-age-${each.key}"
-  alarm_description   = "A queue has a record that is ${each.value.lag_seconds} seconds old, or nothing measures its lag: run tidemark queues describe ${each.value.topic} ${each.value.group}"
+  alarm_description   = "A queue has a record that is ${each.value.lag_seconds} seconds old, or its lag metric is missing: run tidemark queues describe ${each.value.topic} ${each.value.group}"
   namespace           = var.metrics_namespace
   metric_name         = "QueueLagSeconds"
   dimensions          = { FunctionName = local.function_names["admin"], Queue = "${each.value.topic}/${each.value.group}" }

@@ -214,7 +214,7 @@ resource "aws_ecs_service" "server" {
   lifecycle {
     postcondition {
       condition     = self.task_definition == aws_ecs_task_definition.server[0].arn
-      error_message = "The new servers did not become healthy, so ECS went back to the old ones. The log group ${local.server_log_group} or the stopped tasks of the cluster ${local.server_name} have the reason."
+      error_message = "The new servers did not become healthy, so ECS rolled back the deployment. For the reason, see the log group ${local.server_log_group}, or the stopped tasks of the cluster ${local.server_name}."
     }
   }
 }

@@ -63,7 +63,7 @@ resource "aws_cloudwatch_metric_alarm" "throttled_appends" {
   count = local.with_server_alarm ? 1 : 0
 
   alarm_name          = "${var.name}-throttled-appends"
-  alarm_description   = "For fifteen minutes, the stores have throttled appends, and Kafka producers wait longer"
+  alarm_description   = "DynamoDB or S3 has been throttling appends for fifteen minutes, which increases the latency of Kafka producers"
   namespace           = local.healthy_metric.namespace
   metric_name         = aws_cloudwatch_log_metric_filter.server_throttled[0].metric_transformation[0].name
   statistic           = "Sum"
@@ -96,7 +96,7 @@ resource "aws_cloudwatch_metric_alarm" "certificate_expires" {
   count = local.with_server_alarm ? 1 : 0
 
   alarm_name          = "${var.name}-certificate-expires"
-  alarm_description   = "The servers' certificate expires within 30 days: the log group ${local.server_log_group} has the time"
+  alarm_description   = "The servers' certificate expires within 30 days: see the log group ${local.server_log_group} for the expiry time"
   namespace           = local.healthy_metric.namespace
   metric_name         = aws_cloudwatch_log_metric_filter.server_certificate[0].metric_transformation[0].name
   statistic           = "Sum"

@@ -53,7 +53,7 @@ resource "aws_cloudwatch_metric_alarm" "subscription_lag" {
   count = local.with_subscription_alarm ? 1 : 0
 
   alarm_name          = "${var.name}-subscription-lag"
-  alarm_description   = "A subscription or the function of a queue is ${var.alarm_thresholds.subscription_lag_minutes} minutes behind, or nothing measures the lag: run tidemark subscriptions, and tidemark queues"
+  alarm_description   = "A subscription or a queue's function is ${var.alarm_thresholds.subscription_lag_minutes} minutes behind, or the lag metric is missing: run tidemark subscriptions, and tidemark queues"
   namespace           = local.lag_namespace
   metric_name         = "SubscriptionLag"
   dimensions          = { FunctionName = local.function_names["wake"] }

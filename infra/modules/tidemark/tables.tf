@@ -103,7 +103,7 @@ resource "aws_cloudwatch_metric_alarm" "tables" {
   for_each = { for key, tables in local.tables : key => tables if length(var.alarm_topic_arns) > 0 }
 
   alarm_name          = "${var.name}-tables"
-  alarm_description   = "A table has failed or has missed records, or no run updates the tables: run tidemark tables"
+  alarm_description   = "An Iceberg table failed to update or missed records, or the table updates are not running: run tidemark tables"
   namespace           = "AWS/Lambda"
   metric_name         = "Errors"
   dimensions          = { FunctionName = local.tables_function }

@@ -33,7 +33,7 @@ resource "aws_lambda_invocation" "topics" {
   lifecycle {
     precondition {
       condition     = length(local.entries_without_right) == 0
-      error_message = "Add the function of these entries to subscriber_functions: ${join(", ", local.entries_without_right)}."
+      error_message = "Add the functions of these entries to subscriber_functions: ${join(", ", local.entries_without_right)}."
     }
   }
 }

@@ -55,7 +55,7 @@ variable "tags" {
       length(distinct([for key, _ in merge(var.tags, { Application = "", Deployment = "" }) : lower(key)]))
       == length(merge(var.tags, { Application = "", Deployment = "" }))
     )
-    error_message = "tags must not have two keys that differ only in upper and lower case, also not from Application and Deployment."
+    error_message = "tags must not have two keys that differ only in case. This includes the module's own keys, Application and Deployment."
   }
 }
 
@@ -74,7 +74,7 @@ variable "kms_key_arns" {
       for arn in values(var.kms_key_arns) :
       arn == null ? true : can(regex("^arn:[a-z-]+:kms:${local.region}:[0-9]{12}:key/(mrk-[0-9a-f]{32}|[0-9a-f-]{36})$", arn))
     ])
-    error_message = "kms_key_arns has an entry that is not the ARN of a KMS key in ${local.region}. Give the key's ARN, not an alias, such as arn:aws:kms:${local.region}:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab."
+    error_message = "kms_key_arns has an entry that is not the ARN of a KMS key in ${local.region}. Use the key's ARN instead of an alias, such as arn:aws:kms:${local.region}:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab."
   }
 }
 
@@ -98,7 +98,7 @@ variable "package_file" {
 
   validation {
     condition     = var.package_file == null ? true : endswith(var.package_file, ".zip") && fileexists(var.package_file)
-    error_message = "package_file must be the path of an existing .zip file: take tidemark-functions-VERSION.zip of a release, or build it with ./mvnw -B package -DskipTests."
+    error_message = "package_file must be the path of an existing .zip file: use tidemark-functions-VERSION.zip from a release, or build it with ./mvnw -B package -DskipTests."
   }
 
   validation {
@@ -107,7 +107,7 @@ variable "package_file" {
       ? var.s3_bucket != null && var.s3_key != null
       : var.s3_bucket == null && var.s3_key == null && var.s3_object_version == null
     )
-    error_message = "The package must come from one place. Give either package_file, or s3_bucket and s3_key."
+    error_message = "The package must come from one place. Set either package_file, or s3_bucket and s3_key."
   }
 }
 
@@ -136,7 +136,7 @@ variable "runtime" {
 
   validation {
     condition     = contains(["java25"], var.runtime)
-    error_message = "runtime must be java25, because the package is built for Java 25. Leave it out."
+    error_message = "runtime must be java25, because the package is built for Java 25. Omit this input."
   }
 }
 
@@ -183,7 +183,7 @@ variable "subscriber_functions" {
       for arn in var.subscriber_functions :
       can(regex("^arn:[a-z-]+:lambda:${local.region}:[0-9]{12}:function:[A-Za-z0-9_-]{1,64}$", arn))
     ])
-    error_message = "subscriber_functions must have ARNs of functions in ${local.region}, without a version or an alias, such as arn:aws:lambda:${local.region}:111122223333:function:billing."
+    error_message = "subscriber_functions must list ARNs of functions in ${local.region}, without a version or an alias, such as arn:aws:lambda:${local.region}:111122223333:function:billing."
   }
 }
 
@@ -196,7 +196,7 @@ variable "topics" {
 
   validation {
     condition     = can(keys(var.topics))
-    error_message = "topics must have the names as its keys, such as { orders = { partitions = 6 } }."
+    error_message = "topics must be a map keyed by topic name, such as { orders = { partitions = 6 } }."
   }
 }
 
@@ -243,7 +243,7 @@ variable "environment" {
       "TIDEMARK_MERGE_MAX_AGE_MINUTES", "TIDEMARK_SWEEP_GRACE_MINUTES", "TIDEMARK_METRICS_NAMESPACE", "TIDEMARK_METRIC_LINES",
       "TIDEMARK_MAX_PARALLEL_READS", "TIDEMARK_READS_FOLLOW_QUOTA",
     ])) == 0
-    error_message = "environment must not have variables that the module sets. Use the module's variables cluster_id, merge_max_age_minutes, sweep_grace_minutes, metrics_namespace, metric_lines, max_parallel_reads and table_name."
+    error_message = "environment must not have variables that the module sets. Use the module's inputs cluster_id, merge_max_age_minutes, sweep_grace_minutes, metrics_namespace, metric_lines, max_parallel_reads and table_name."
   }
 
   validation {
@@ -257,7 +257,7 @@ variable "environment" {
       can(regex("^[A-Za-z0-9_.-]{1,255}=[!-+.-9;<>-~-][ -+.-<>-~-]{0,254}$", pair)) && !startswith(pair, "FunctionName=")
       if lookup(var.environment, "TIDEMARK_METRICS_DIMENSIONS", "") != ""
     ])
-    error_message = "environment: TIDEMARK_METRICS_DIMENSIONS must be Name=value, separated by commas. Names have letters, digits, '_', '.' and '-', and are not FunctionName, which is always there. Values have up to 255 printable ASCII characters and do not start with ':'."
+    error_message = "environment: TIDEMARK_METRICS_DIMENSIONS must be Name=value, separated by commas. Names may contain letters, digits, '_', '.' and '-', and must not be FunctionName, which is always added. Values may have up to 255 printable ASCII characters, and must not start with ':'."
   }
 
   validation {
@@ -288,7 +288,7 @@ variable "traced_functions" {
 
   validation {
     condition     = var.tracing || try(length(var.traced_functions), 0) == 0
-    error_message = "traced_functions names functions, but tracing = false turns off all traces. Remove one of the two."
+    error_message = "traced_functions is set, but tracing = false turns off all traces. Remove one of the two."
   }
 }
 
@@ -315,7 +315,7 @@ variable "metric_lines" {
 
   validation {
     condition     = var.metric_lines != "essential" || var.metrics_namespace != ""
-    error_message = "metric_lines = \"essential\" needs a metrics_namespace. Without one there are no lines of metrics, not even for errors."
+    error_message = "metric_lines = \"essential\" needs a metrics_namespace. Without one, no metric lines are logged, not even for errors."
   }
 }
 
@@ -339,7 +339,7 @@ variable "access_log" {
 
   validation {
     condition     = contains(["full", "short"], var.access_log)
-    error_message = "access_log must be full or short. It cannot be off: no other log has the requests that fail before they reach a function."
+    error_message = "access_log must be full or short. It cannot be disabled, because no other log records the requests that fail before they reach a function."
   }
 }
 
@@ -501,7 +501,7 @@ variable "route_throttles" {
 
   validation {
     condition     = alltrue([for operation, _ in var.route_throttles : contains(keys(local.routes), operation)])
-    error_message = "route_throttles can only have operations of routes.json as keys: ${join(", ", keys(local.routes))}."
+    error_message = "route_throttles can only have operations from routes.json as keys: ${join(", ", keys(local.routes))}."
   }
 }
 
@@ -579,7 +579,7 @@ variable "server" {
       && alltrue([for id in var.server.subnet_ids : can(regex("^subnet-[0-9a-f]+$", id))]),
       false,
     )
-    error_message = "server.subnet_ids must have 1 to 16 ids of subnets, such as subnet-0123456789abcdef0."
+    error_message = "server.subnet_ids must have 1 to 16 subnet ids, such as subnet-0123456789abcdef0."
   }
 
   validation {
@@ -589,7 +589,7 @@ variable "server" {
 
   validation {
     condition     = var.server == null ? true : alltrue([for id in var.server.client_security_group_ids : can(regex("^sg-[0-9a-f]+$", id))])
-    error_message = "server.client_security_group_ids must have ids of security groups, not their names, such as sg-0123456789abcdef0."
+    error_message = "server.client_security_group_ids must list security group ids instead of names, such as sg-0123456789abcdef0."
   }
 
   validation {
@@ -597,22 +597,22 @@ variable "server" {
       for block in var.server.client_cidr_blocks :
       try(cidrsubnet(block, 0, 0) == block && cidrnetmask(block) != "" && tonumber(split("/", block)[1]) >= 8, false)
     ])
-    error_message = "server.client_cidr_blocks must have IPv4 networks of your own, from /8 to /32, such as 10.0.0.0/16. The servers cannot be used from the internet."
+    error_message = "server.client_cidr_blocks must list your own IPv4 CIDR blocks, from /8 to /32, such as 10.0.0.0/16. The servers cannot be used from the internet."
   }
 
   validation {
     condition     = var.server == null ? true : can(regex("-----BEGIN CERTIFICATE-----", var.server.certificate))
-    error_message = "server.certificate must be the text of a PEM file, not its path or an ARN, such as file(\"server.pem\")."
+    error_message = "server.certificate must be the contents of a PEM file, not its path or an ARN, such as file(\"server.pem\")."
   }
 
   validation {
     condition     = var.server == null ? true : !can(regex("PRIVATE KEY", var.server.certificate))
-    error_message = "server.certificate has a private key, which Terraform would keep in its state. Give only certificates, and put the key into the parameter that key_parameter names."
+    error_message = "server.certificate contains a private key, which Terraform would store in its state. Pass only certificates, and store the key in the SSM parameter specified by key_parameter."
   }
 
   validation {
     condition     = var.server == null ? true : can(regex("^((/[A-Za-z0-9_.-]+)+|[A-Za-z0-9_.-]+)$", var.server.key_parameter))
-    error_message = "server.key_parameter must be the name of an SSM parameter, such as /tidemark/server-key. Do not give its ARN or the key itself."
+    error_message = "server.key_parameter must be the name of an SSM parameter, such as /tidemark/server-key. Do not pass its ARN or the key itself."
   }
 
   validation {
@@ -629,7 +629,7 @@ variable "server" {
 
   validation {
     condition     = var.server == null ? true : try(contains(local.fargate_memory_mb[var.server.cpu], var.server.memory_mb), false)
-    error_message = "server.cpu and server.memory_mb must be a size of Fargate with at least 1024 MB: ${join("; ", [for cpu in [256, 512, 1024, 2048, 4096, 8192, 16384] : "cpu ${cpu} with ${min(local.fargate_memory_mb[cpu]...)} to ${max(local.fargate_memory_mb[cpu]...)} in steps of ${local.fargate_memory_mb[cpu][1] - local.fargate_memory_mb[cpu][0]}"])}."
+    error_message = "server.cpu and server.memory_mb must be a valid Fargate task size with at least 1024 MB: ${join("; ", [for cpu in [256, 512, 1024, 2048, 4096, 8192, 16384] : "cpu ${cpu} with ${min(local.fargate_memory_mb[cpu]...)} to ${max(local.fargate_memory_mb[cpu]...)} in steps of ${local.fargate_memory_mb[cpu][1] - local.fargate_memory_mb[cpu][0]}"])}."
   }
 
   validation {
@@ -645,7 +645,7 @@ variable "server" {
       contains(range(1001), var.server.max_early_flushes) && var.server.commit_interval_ms > 0
       && !anytrue([for option in var.server.options : startswith(option, "--max-early-flushes")])
     )
-    error_message = "server.max_early_flushes must be a whole number from 0 to 1000. It needs a commit interval above 0, and must not be in server.options too."
+    error_message = "server.max_early_flushes must be a whole number from 0 to 1000. It needs a commit interval above 0, and must not also be set in server.options."
   }
 
   validation {
@@ -660,7 +660,7 @@ variable "server" {
         option,
       ))
     ])
-    error_message = "server.options must not change what the module sets: the stores, addresses, ports, TLS, logins, the log format and maintenance. For the commit interval, use server.commit_interval_ms."
+    error_message = "server.options must not change what the module sets: the stores, addresses, ports, TLS, authentication, the log format and maintenance. For the commit interval, use server.commit_interval_ms."
   }
 }
 
@@ -674,7 +674,7 @@ variable "server_images" {
 
   validation {
     condition     = alltrue([for image in values(var.server_images) : can(regex("^[a-z0-9][A-Za-z0-9._/:@-]{0,254}$", image)) && !strcontains(image, "://")])
-    error_message = "server_images must have names of images without https://, such as REPOSITORY:TAG or REPOSITORY@DIGEST."
+    error_message = "server_images must contain image names without https://, such as REPOSITORY:TAG or REPOSITORY@DIGEST."
   }
 }
 
@@ -723,12 +723,12 @@ variable "maintenance_helpers" {
 
   validation {
     condition     = var.maintenance_helpers == 0 || var.table_capacity == null
-    error_message = "maintenance_helpers needs a table on demand: each helper would take a quarter of table_capacity from the clients. Remove one of the two."
+    error_message = "maintenance_helpers requires an on-demand DynamoDB table: with provisioned capacity, each helper would take a quarter of table_capacity away from the clients. Remove one of the two."
   }
 
   validation {
     condition     = var.maintenance_reserved_concurrency < 1 || var.maintenance_reserved_concurrency > var.maintenance_helpers
-    error_message = "maintenance_reserved_concurrency counts helpers too, so it must be above maintenance_helpers."
+    error_message = "maintenance_reserved_concurrency includes the helpers, so it must be greater than maintenance_helpers."
   }
 }
 
@@ -777,12 +777,12 @@ variable "alarm_topic_arns" {
     condition = alltrue([
       for arn in var.alarm_topic_arns : can(regex("^arn:[a-z-]+:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]{1,256}$", arn))
     ])
-    error_message = "alarm_topic_arns must have ARNs of SNS topics, such as arn:aws:sns:eu-central-1:111122223333:alarms."
+    error_message = "alarm_topic_arns must list SNS topic ARNs, such as arn:aws:sns:eu-central-1:111122223333:alarms."
   }
 
   validation {
     condition     = alltrue([for arn in var.alarm_topic_arns : try(split(":", arn)[3], "") == local.region])
-    error_message = "alarm_topic_arns must have topics in the region of the alarms: CloudWatch cannot use others."
+    error_message = "alarm_topic_arns must list topics in the same region as the alarms: CloudWatch cannot notify topics in other regions."
   }
 
   validation {
@@ -801,7 +801,7 @@ variable "queue_lag_alarms" {
       for key, queue in var.queue_lag_alarms :
       can(regex("^[A-Za-z0-9._-]{1,29}$", key)) && can(regex("^[A-Za-z0-9._-]+/[A-Za-z0-9._-]+$", "${queue.topic}/${queue.group}")) && coalesce(queue.lag, queue.lag_seconds, 0) >= 1 && coalesce(queue.lag_seconds, 1) >= 1
     ])
-    error_message = "queue_lag_alarms: keys, topics and groups must have only letters, digits, '.', '_' and '-'. A key can have 29 characters, and an alarm needs lag, lag_seconds or both, each at least 1."
+    error_message = "queue_lag_alarms: keys, topics and groups must have only letters, digits, '.', '_' and '-'. A key can have at most 29 characters, and an alarm needs lag, lag_seconds or both, each at least 1."
   }
 
   validation {
@@ -836,7 +836,7 @@ variable "alarm_thresholds" {
       : 25000)
       if endswith(key, "_p99_ms")
     ])
-    error_message = "alarm_thresholds: thresholds in ms must be below 25000, the timeout of the functions. For maintenance the limit is 672000, or less if TIDEMARK_MAINTENANCE_MARGIN_MS is above 60000. At that time a run with a backlog ends, so a higher threshold would never be reached."
+    error_message = "alarm_thresholds: thresholds in ms must be below 25000, the timeout of the functions. For maintenance the limit is 672000, or less if TIDEMARK_MAINTENANCE_MARGIN_MS is above 60000. A run with a backlog stops at that limit, so a higher threshold would never be reached."
   }
 
   validation {
@@ -853,7 +853,7 @@ variable "alarm_thresholds" {
       * { minute = 1, hour = 60 }[regex("^rate\\(([0-9]+) (minute|hour)", var.maintenance_schedule)[1]],
       0,
     )
-    error_message = "alarm_thresholds.maintenance_missing_minutes must be at least 10 more than the interval of maintenance_schedule: otherwise the alarm would start between two runs."
+    error_message = "alarm_thresholds.maintenance_missing_minutes must be at least 10 more than the interval of maintenance_schedule: otherwise the alarm would fire between two runs."
   }
 }
 

@@ -15,7 +15,7 @@ variable "certificate_folder" {
 
   validation {
     condition     = fileexists("${var.certificate_folder}/server.pem") && fileexists("${var.certificate_folder}/ca.pem")
-    error_message = "certificate_folder must have server.pem and ca.pem. docs/servers-on-aws.md shows how to make them."
+    error_message = "certificate_folder must contain server.pem and ca.pem. docs/servers-on-aws.md shows how to create them."
   }
 }
 

@@ -91,9 +91,7 @@ class StartScriptIT {
         writeMain(script, "mistake");
         ScriptResult failed = run(command, JAVA);
         assertThat(failed.status()).isEqualTo(1);
-        assertThat(failed.out())
-                .contains("Main.java:[1,", "the build has failed")
-                .doesNotContain("first\n");
+        assertThat(failed.out()).contains("Main.java:[1,", "the build failed").doesNotContain("first\n");
 
         writeMain(script, "System.out.println(\"second\");");
         assertThat(run(command, JAVA).out()).endsWith(" s\nsecond\n");
@@ -156,11 +154,11 @@ class StartScriptIT {
         Path ancient = java("1.8.0_402", "exit 9");
 
         assertThat(run(List.of(builtScript.toString(), "local"), old.toString()))
-                .isEqualTo(
-                        new ScriptResult(1, "tidemark: " + old + "/bin/java is Java 24: Java 25 or later is needed\n"));
+                .isEqualTo(new ScriptResult(
+                        1, "tidemark: " + old + "/bin/java is Java 24: Java 25 or later is required\n"));
         assertThat(run(List.of(builtScript.toString(), "local"), ancient.toString()))
                 .isEqualTo(new ScriptResult(
-                        1, "tidemark: " + ancient + "/bin/java is Java 1: Java 25 or later is needed\n"));
+                        1, "tidemark: " + ancient + "/bin/java is Java 1: Java 25 or later is required\n"));
         assertThat(run(List.of(builtScript.toString(), "local"), directory + "/none"))
                 .isEqualTo(new ScriptResult(
                         1, "tidemark: JAVA_HOME is " + directory + "/none, but there is no bin/java in it\n"));
@@ -186,7 +184,7 @@ class StartScriptIT {
         fakeMaven(script, "until [ -f finish ]; do sleep 0.1; done");
         try {
             Path first = startInBackground(script, java, BUILDING);
-            Path second = startInBackground(script, java, "waiting for the build of another command");
+            Path second = startInBackground(script, java, "waiting for another command to finish building");
 
             Files.createFile(script.resolveSibling("finish"));
 
@@ -377,7 +375,7 @@ class StartScriptIT {
                 run(List.of(script.toString(), "local"), java("25.0.1", JDK).toString());
 
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.out()).contains("no route to host\ntidemark: the build has failed");
+        assertThat(ended.out()).contains("no route to host\ntidemark: the build failed");
     }
 
     /** Starts the script, and waits until it prints the text. Returns the file with its output. */
