@@ -104,16 +104,18 @@ record ColumnRepair(SupportsPrefixOperations files, Instant requestedAt, Instant
                 .toList();
         if (!found.isEmpty()
                 && !(FileRewriter.canRewrite(table, metadata) && found.stream().allMatch(FileRewriter::canRead))) {
-            throw new TableException("Cannot replace the columns of the type time, because another program has added"
-                    + " delete files, partitions or another format. Let it rewrite the files, and repair again.");
+            throw new TableException("Cannot replace the columns of type time, because another program has added delete"
+                    + " files, partitions or another file format. Rewrite the files with that program, and"
+                    + " run the repair again.");
         }
         return found;
     }
 
     private void requireYoung(FileInfo copy) {
         if (copy.createdAtMillis() < now.minus(MAX_COPY_AGE).toEpochMilli()) {
-            throw new TableException("The repair was not finished within " + MAX_COPY_AGE.toHours()
-                    + " hours, so the columns of the type time stay. Repair again while the runs have more time.");
+            throw new TableException("The repair did not finish within " + MAX_COPY_AGE.toHours()
+                    + " hours, so the columns of type time are unchanged."
+                    + " Give the runs more time, and run the repair again.");
         }
     }
 

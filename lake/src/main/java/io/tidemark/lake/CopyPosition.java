@@ -88,8 +88,9 @@ record CopyPosition(List<Long> nextOffsets, TableColumns columns, long missedOff
             return columns;
         }
         declared.firstNotKept(columns).ifPresent(column -> {
-            throw new TableException("The table has the column '" + column + "', but tidemark.table.columns declares"
-                    + " another one in its place. Drop the table to copy the topic again with the new columns.");
+            throw new TableException("The table has the column '" + column
+                    + "', but tidemark.table.columns declares a different column at that position."
+                    + " Drop the table to copy the topic again with the new columns.");
         });
         return declared;
     }

@@ -139,7 +139,7 @@ public final class DirectoryCatalog implements TableCatalog, AutoCloseable {
                     Optional.ofNullable(base).map(old -> OrphanSweep.nameOf(old.metadataFileLocation()));
             String written = OrphanSweep.nameOf(writeNewMetadataIfRequired(base == null, metadata));
             if (!files.compareAndReplace(pointerOf(name), expected, written)) {
-                throw new CommitFailedException("Another commit to the table %s came first", name);
+                throw new CommitFailedException("Another commit to the table %s succeeded first", name);
             }
         }
     }

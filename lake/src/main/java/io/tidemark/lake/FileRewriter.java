@@ -77,7 +77,8 @@ final class FileRewriter {
             }
             long expected = group.stream().mapToLong(DataFile::recordCount).sum();
             if (read != expected) {
-                throw new TableException("Cannot rewrite files: they have " + read + " rows, not " + expected + ".");
+                throw new TableException(
+                        "Cannot rewrite files: they have " + read + " rows instead of " + expected + ".");
             }
             return written.finish();
         } catch (IOException e) {

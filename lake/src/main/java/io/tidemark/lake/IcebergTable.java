@@ -204,8 +204,8 @@ final class IcebergTable {
                     + metadata().location() + ". Remove it from the catalog.");
         }
         if (!topic.toString().equals(metadata().properties().get(TOPIC_ID))) {
-            throw new TableException("The table " + name + " holds the rows of a topic with another id. Drop the table"
-                    + " to copy this topic.");
+            throw new TableException("The table " + name
+                    + " holds the rows of a topic with a different id. Drop the table to copy this topic.");
         }
     }
 

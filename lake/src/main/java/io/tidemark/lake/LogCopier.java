@@ -157,8 +157,9 @@ final class LogCopier {
             take(partitions.get(i), results.get(i), ends.get(partitions.get(i)).dropped(), file);
         }
         if (next.equals(before) && !hasStoreFailed && lacksColumns.isEmpty()) {
-            throw new TableException("Cannot read partition " + partitions.get(0) + " of the topic: it has nothing at"
-                    + " offset " + next.get(partitions.get(0)) + ", which is before its end.");
+            throw new TableException(
+                    "Cannot read partition " + partitions.get(0) + " of the topic: there is no data at offset "
+                            + next.get(partitions.get(0)) + ", although it is before the end offset.");
         }
     }
 

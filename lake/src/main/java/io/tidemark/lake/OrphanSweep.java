@@ -74,10 +74,11 @@ final class OrphanSweep {
         others.filter(other -> !own.uuid().equals(other.uuid()) && other.currentSnapshot() != null)
                 .max(Comparator.comparingLong(TableMetadata::lastUpdatedMillis))
                 .ifPresent(other -> {
-                    throw new TableException("No unused file is deleted, because the folder also has another table: "
-                            + other.metadataFileLocation()
-                            + ". Save its rows if you need them. Then delete the metadata"
-                            + " files with the table-uuid " + other.uuid() + ".");
+                    throw new TableException(
+                            "Unused files are not deleted, because the folder also contains another table: "
+                                    + other.metadataFileLocation()
+                                    + ". Save its rows if you need them. Then delete the metadata files with the table-uuid "
+                                    + other.uuid() + ".");
                 });
     }
 

@@ -71,10 +71,9 @@ record RowExpiry(Duration retention) {
         Schema schema = metadata.schema();
         int position = TableSchema.positionOf(FileTimes.COLUMN, schema);
         if (!FileRewriter.canRewrite(table, metadata) || !FileRewriter.canRead(file)) {
-            throw new TableException(
-                    "Cannot remove the expired rows of " + file.location() + ", because another program has added"
-                            + " delete files, partitions or another format. Delete these rows with that program,"
-                            + " and let it rewrite the files.");
+            throw new TableException("Cannot remove the expired rows of " + file.location()
+                    + ", because another program has added delete files, partitions or another file"
+                    + " format. Use that program to delete these rows and rewrite the files.");
         }
         long undatedMs = FileTimes.of(file, schema, now).undatedMs().orElse(now.toEpochMilli());
         long cutoffMs = cutoffMs(now);

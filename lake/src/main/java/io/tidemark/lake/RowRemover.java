@@ -47,7 +47,8 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     private static final List<String> COLUMNS = List.of("kafka_partition", "kafka_offset", "kafka_key");
     private static final String HEADERS = "kafka_headers";
     private static final String FOREIGN_FILES =
-            "Another program has added delete files, partitions or another format. Let it rewrite the files.";
+            "Another program has added delete files, partitions or another file format."
+                    + " Rewrite the files with that program.";
 
     /** Returns the reason why removed rows would survive in this table, or empty if there is none. */
     static Optional<String> obstacleIn(IcebergTable table) {
@@ -59,12 +60,12 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
 
     private static Optional<String> keeperOfSnapshots(TableMetadata metadata, long before) {
         if (!IcebergTable.allowsDeletion(metadata)) {
-            return Optional.of("The property gc.enabled=false keeps all old files. Remove it.");
+            return Optional.of("The property gc.enabled=false prevents old files from being deleted. Remove it.");
         }
         return metadata.refs().entrySet().stream()
                 .filter(ref -> !ref.getKey().equals("main")
                         && metadata.snapshot(ref.getValue().snapshotId()).sequenceNumber() < before)
-                .map(ref -> "The tag or branch " + ref.getKey() + " keeps old files. Remove it.")
+                .map(ref -> "The tag or branch " + ref.getKey() + " prevents old files from being deleted. Remove it.")
                 .findFirst();
     }
 
@@ -89,7 +90,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
                     && metadata.snapshots().stream().allMatch(each -> each.sequenceNumber() >= request.snapshot())) {
                 run.tables().removed(request);
             } else if (keeper.isPresent() && !request.keyHash().isEmpty()) {
-                throw new TableException("Erased rows stay. " + keeper.get());
+                throw new TableException("Erased rows are still stored. " + keeper.get());
             }
         }
         return false;

@@ -56,9 +56,9 @@ final class TableOpener {
                 && new TableFolder(catalog.files(), current.location())
                         .metadata(name::equals)
                         .anyMatch(known -> known.uuid().equals(current.uuid()))) {
-            throw new TableException("The catalog names older metadata than " + reported
-                    + ". Delete only the table's entry, and the next run"
-                    + " registers that file. To go on with the older rows, delete that file.");
+            throw new TableException("The catalog refers to metadata that is older than " + reported
+                    + ". Delete only the table's catalog entry, and the next run will register that file."
+                    + " To continue with the older rows instead, delete that file.");
         }
     }
 
@@ -80,17 +80,17 @@ final class TableOpener {
             LOG.atWarn()
                     .addKeyValue("table", stored.name())
                     .log(
-                            "the catalog had lost a table, so {} is registered again",
+                            "a table was missing from the catalog, so {} is registered again",
                             known.get().metadataFileLocation());
         } else if (folder.names().stream().allMatch(name -> versionOf(name) == 0)) {
             // A creation that stopped before its commit has left at most such a file, which names no rows.
             Topic topic = source.orElseThrow(() -> new TableException(
-                    "The table's files in " + location + " are gone. Restore them, or drop the table."));
+                    "The table's files in " + location + " are missing. Restore them, or drop the table."));
             tables.requestUnfinishedErasures(topic);
             table.create(topic, location, LogCopier.offsetsOf(partitions, topic));
             reported.ifPresent(file -> LOG.atWarn()
                     .addKeyValue("table", stored.name())
-                    .log("the files of a table are gone, so it starts again"));
+                    .log("the files of a table are missing, so the topic is copied again"));
         } else if (!load(stored).exists()) {
             throw new TableException(
                     "The catalog has no table " + stored.name() + ", and " + location + " has files, but not the"

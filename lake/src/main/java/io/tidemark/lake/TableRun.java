@@ -133,7 +133,7 @@ final class TableRun {
             LOG.atWarn()
                     .addKeyValue("table", stored.name())
                     .log(
-                            "a table was rolled back, so its records are copied again from the offsets {}",
+                            "a table was rolled back, so its records are copied again from offsets {}",
                             progress.nextOffsets());
             report(progress);
         }

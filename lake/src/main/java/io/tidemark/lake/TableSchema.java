@@ -63,9 +63,9 @@ final class TableSchema {
             if (field == null) {
                 fields.add(optional(++id, column.name(), typeOf(column)));
             } else if (!field.type().equals(typeOf(column))) {
-                throw new TableException("The table's column " + column.name() + " is a " + nameOf(field.type())
-                        + ", but tidemark.table.columns declares '" + column + "'. Declare it with another name, or"
-                        + " drop the table to copy the topic again.");
+                throw new TableException("The table's column " + column.name() + " has the type " + nameOf(field.type())
+                        + ", but tidemark.table.columns declares '" + column
+                        + "'. Declare it with a different name, or drop the table to copy the topic again.");
             }
         }
         return new Schema(fields);

@@ -275,7 +275,7 @@ class ColumnRepairTest {
 
         assertThat(lake.run().failedTables()).containsExactly(ORDERS);
 
-        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("not finished within 10 hours");
+        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("did not finish within 10 hours");
         assertThat(refused().repairRequestedAt()).isEmpty();
         assertThat(refused().reasons()).hasSize(4);
     }

@@ -338,7 +338,7 @@ class LakeTest {
     @ParameterizedTest
     @CsvSource({
         "tidemark.next, x, tidemark.next is missing or invalid",
-        "tidemark.topic-id, other, a topic with another id",
+        "tidemark.topic-id, other, a topic with a different id",
         "tidemark.columns, id string, has the column 'id string'"
     })
     void tableThatDoesNotMatchItsTopicStopsWithAnError(String property, String value, String error) {

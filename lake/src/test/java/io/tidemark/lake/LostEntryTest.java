@@ -187,7 +187,7 @@ class LostEntryTest {
         lake.run();
 
         assertThat(lake.files(ORDERS)).containsAll(files);
-        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("also has another table");
+        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("also contains another table");
     }
 
     @Test

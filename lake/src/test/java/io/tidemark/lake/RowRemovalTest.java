@@ -345,7 +345,7 @@ class RowRemovalTest {
 
         assertThat(lake.run().failedTables()).containsExactly(ORDERS);
 
-        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("Erased rows stay", "audit");
+        assertThat(lake.progress(ORDERS).error().orElseThrow()).contains("Erased rows are still stored", "audit");
         assertThat(lake.copied()).containsExactly("0 1 b1");
         lake.table().manageSnapshots().removeTag("audit").commit();
         runAfterADay();

@@ -292,7 +292,7 @@ class SchemaChangesTest {
                         "small=9",
                         "order_paid=order.paid",
                         "with_why=x",
-                        "kafka_error=kafka_value: fits no branch of its union");
+                        "kafka_error=kafka_value: matches no branch of its union");
     }
 
     @Test

@@ -248,8 +248,8 @@ abstract class RegistryRoutesTest {
                         .json()
                         .at("/messages/0")
                         .asText())
-                .isEqualTo(
-                        "The new schema cannot read data of version 1 at /: the reader has int, and the writer has long.");
+                .isEqualTo("The new schema cannot read data written with version 1 at /: the reader"
+                        + " has int, and the writer has long.");
         assertError("GET /schemas/ids/2", "", 40403);
     }
 

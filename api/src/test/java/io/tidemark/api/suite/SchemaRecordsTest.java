@@ -174,7 +174,7 @@ abstract class SchemaRecordsTest {
             quoteCharacter = '`',
             value = {
                 "'type':'AVRO','data':{'id':1,'typo':2} | 40000 | data does not fit schema 1: $.typo: the record Order has no such field",
-                "'type':'AVRO','data':{'id':1.5} | 40000 | data does not fit schema 1: $.id: expected a whole number",
+                "'type':'AVRO','data':{'id':1.5} | 40000 | data does not fit schema 1: $.id: expected a 64-bit integer",
                 "'type':'PROTOBUF','data':{} | 40000 | type must be AVRO",
                 "'type':'JSON','schema_id':1,'data':{} | 40000 | schema_id is only for the types",
                 "'schema_id':1,'schema_version':1,'data':{} | 40000 | schema, schema_id and schema_version exclude each other",

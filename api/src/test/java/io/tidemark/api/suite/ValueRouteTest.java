@@ -183,7 +183,7 @@ abstract class ValueRouteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tidemark.schema.validate, true, names no schema", "cleanup.policy, compact, key"})
+    @CsvSource({"tidemark.schema.validate, true, has no schema id", "cleanup.policy, compact, key"})
     void recordThatTheTopicRefusesReturns422(String config, String value, String text) {
         api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"%s\",\"value\":\"%s\"}]}".formatted(config, value));
 

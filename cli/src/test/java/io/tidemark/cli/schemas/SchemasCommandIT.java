@@ -125,7 +125,8 @@ class SchemasCommandIT {
             CommandResult conflict = result(target, importAll);
             assertThat(conflict.status()).isEqualTo(1);
             assertThat(conflict.out())
-                    .contains("Cannot copy version 1 of c: Another schema has the id 5.", "Versions copied: 1.");
+                    .contains(
+                            "Cannot copy version 1 of c: Another schema already has the id 5.", "Versions copied: 1.");
         }
     }
 

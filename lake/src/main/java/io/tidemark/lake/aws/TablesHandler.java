@@ -65,7 +65,7 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
                 .withRegion(variables.text(AwsVariables.REGION).orElseThrow());
         String database = variables
                 .text(DATABASE)
-                .orElseThrow(() -> EnvironmentVariables.wrong(DATABASE, "", "the name of a database in Glue"));
+                .orElseThrow(() -> EnvironmentVariables.wrong(DATABASE, "", "the name of a Glue database"));
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
         this.clock = environment.clock();
         this.metrics = MetricSettings.of(variables);
@@ -89,8 +89,9 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
             metrics.ifPresent(format -> sendMetrics(format, call, start, report));
         }
         if (!report.failedTables().isEmpty() || report.missedOffsets() > 0) {
-            throw new IllegalStateException("These tables have failed: " + report.failedTables() + ". "
-                    + report.missedOffsets() + " offsets were deleted before they were copied. Run `tidemark tables`.");
+            throw new IllegalStateException(
+                    "These tables failed: " + report.failedTables() + ". " + report.missedOffsets()
+                            + " offsets were deleted before they were copied. Run `tidemark tables` for details.");
         }
         return Map.of(
                 "rows", report.rows(),

@@ -129,14 +129,16 @@ final class AvroCompatibility {
                 .filter(Objects::nonNull)
                 .toList();
         if (written.size() > 1) {
-            return Conflicts.of(path, "the name and the aliases of the reader's field match several of the writer's");
+            return Conflicts.of(
+                    path, "the name and aliases of the reader's field match more than one of the writer's fields");
         }
         if (written.size() == 1) {
             return compare(field.schema(), written.get(0).schema(), path);
         }
         return field.hasDefaultValue()
                 ? Conflicts.NONE
-                : Conflicts.of(path, "the reader's field has no default, and the writer lacks it. Give it a default");
+                : Conflicts.of(
+                        path, "the reader's field has no default, and is missing from the writer. Give it a default");
     }
 
     private Conflicts compareSymbols(Schema reader, Schema writer, SchemaPath path) {
@@ -148,7 +150,7 @@ final class AvroCompatibility {
                 .filter(symbol -> !reader.hasEnumSymbol(symbol))
                 .findFirst()
                 .map(symbol -> Conflicts.of(
-                        path, "the reader's enum has no default, and lacks the writer's symbol " + quoted(symbol)))
+                        path, "the reader's enum has no default, and is missing the writer's symbol " + quoted(symbol)))
                 .orElse(Conflicts.NONE);
     }
 

@@ -105,7 +105,7 @@ final class AvroSize {
             size = new Size(size.types() + part.types(), Math.max(size.depth(), 1 + part.depth()));
             if (size.types() > SchemaLimits.MAX_AVRO_TYPES) {
                 throw SchemaError.TOO_LARGE.exception("The schema has more than " + SchemaLimits.MAX_AVRO_TYPES
-                        + " types if each use of a named type is written out.");
+                        + " types when each use of a named type is expanded.");
             }
         }
         sizes.put(type.json(), size);

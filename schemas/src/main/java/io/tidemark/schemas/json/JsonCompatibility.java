@@ -166,14 +166,15 @@ final class JsonCompatibility {
         }
         if (candidates.stream()
                 .noneMatch(branch -> compare(writer, branch, path).isEmpty())) {
-            return Conflicts.of(path, "no branch of the reader's " + keyword + " accepts all that the writer allows");
+            return Conflicts.of(
+                    path, "no branch of the reader's " + keyword + " accepts everything that the writer allows");
         }
         return keyword.equals("anyOf") || isLenient
                 ? Conflicts.NONE
                 : Conflicts.of(
                         path,
-                        "a value of the writer may fit several branches of the reader's oneOf. Use anyOf, or set the"
-                                + " subject's compatibilityPolicy to LENIENT");
+                        "a value of the writer may match several branches of the reader's oneOf."
+                                + " Use anyOf, or set the subject's compatibilityPolicy to LENIENT");
     }
 
     /** Returns whether it is certain that none of the writer's values fits the branch. */

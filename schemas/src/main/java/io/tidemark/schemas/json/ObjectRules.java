@@ -112,7 +112,7 @@ final class ObjectRules {
         Conflicts conflicts = inner.compare(others, demanded, path);
         if (!conflicts.isEmpty() && others.equals(Values.ANY)) {
             conflicts = unlessLenient(
-                    path, "the reader limits further properties, and the writer's open object allows any.");
+                    path, "the reader restricts additional properties, and the writer's open object allows any.");
         }
         for (Part part : writer.parts()) {
             for (String pattern : part.names(BY_PATTERN)) {

@@ -129,7 +129,7 @@ final class RefResolver {
             throw missing(
                     ref,
                     "is neither in the schema nor the name of one of its references."
-                            + " Tidemark fetches no address: register that schema, and add a reference to it.");
+                            + " Tidemark does not fetch URLs. Register that schema, and add a reference to it.");
         }
         String fragment = decoded(fragment(text));
         for (Resource resource : candidates) {
@@ -142,7 +142,7 @@ final class RefResolver {
                 return target;
             }
         }
-        throw missing(ref, "leads to nothing.");
+        throw missing(ref, "cannot be resolved.");
     }
 
     private Optional<Resource> resourceOf(String address, Resource user) {

@@ -42,7 +42,7 @@ final class ValueRules {
         return written.get().stream()
                 .filter(value -> !allowed.contains(value))
                 .findFirst()
-                .map(value -> "the reader lacks the writer's value " + SchemaException.quoted(plain(value)));
+                .map(value -> "the reader is missing the writer's value " + SchemaException.quoted(plain(value)));
     }
 
     /** Returns a normal form as people write it: 10 in place of 1E+1, and a string without its quotes. */

@@ -71,8 +71,8 @@ final class DescriptorTree {
         SchemaLimits.checkName(fullName);
         nameChars += fullName.length();
         if (nameChars > MAX_NAME_CHARS) {
-            throw SchemaError.TOO_LARGE.exception(
-                    "The full names in the schema have more than " + MAX_NAME_CHARS + " characters together.");
+            throw SchemaError.TOO_LARGE.exception("The fully qualified names in the schema have more than "
+                    + MAX_NAME_CHARS + " characters in total.");
         }
     }
 

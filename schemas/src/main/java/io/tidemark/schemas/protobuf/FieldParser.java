@@ -93,7 +93,7 @@ record FieldParser(Tokens tokens, String syntax) {
         tokens.expect("<");
         FieldDescriptorProto.Builder key = type().setName("key").setNumber(1);
         if (key.hasTypeName() || NO_KEYS.contains(key.getType())) {
-            throw tokens.error("the key of a map must be a whole number, a bool or a string");
+            throw tokens.error("a map key must be an integer, a bool or a string");
         }
         tokens.expect(",");
         FieldDescriptorProto.Builder value = type().setName("value").setNumber(2);

@@ -62,7 +62,7 @@ final class ProtobufCompatibility {
             }
             Descriptor read = known.get(written.getFullName());
             if (read == null) {
-                add(SchemaPath.ROOT.child(written.getFullName()), "the reader lacks the writer's message");
+                add(SchemaPath.ROOT.child(written.getFullName()), "the reader is missing the writer's message");
             } else {
                 compareLater(read, written);
             }
@@ -82,9 +82,9 @@ final class ProtobufCompatibility {
             if (read != null) {
                 compareFields(read, written);
             } else if (written.isRequired()) {
-                add(written, "the reader lacks the writer's required field");
+                add(written, "the reader is missing the writer's required field");
             } else if (written.getRealContainingOneof() != null) {
-                add(written, "the reader lacks this member of the writer's oneof");
+                add(written, "the reader is missing this member of the writer's oneof");
             }
         }
         for (FieldDescriptor read : reader.getFields()) {
@@ -100,7 +100,7 @@ final class ProtobufCompatibility {
         if (encodingOf(reader) != encodingOf(writer)) {
             add(reader, "the reader has " + typeOf(reader) + ", and the writer has " + typeOf(writer));
         } else if (reader.isRepeated() != writer.isRepeated() && (reader.isPackable() || writer.isPackable())) {
-            add(reader, "only the " + (reader.isRepeated() ? "reader" : "writer") + " has a repeated number");
+            add(reader, "only the " + (reader.isRepeated() ? "reader" : "writer") + " has a repeated numeric field");
         } else if (reader.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             compareLater(reader.getMessageType(), writer.getMessageType());
         }
@@ -119,7 +119,7 @@ final class ProtobufCompatibility {
                     SchemaPath.ROOT
                             .child(oneof.getContainingType().getFullName())
                             .child(oneof.getName()),
-                    "the reader's oneof joins fields that the writer can set together");
+                    "the reader's oneof contains several fields that the writer can set at the same time");
         }
     }
 

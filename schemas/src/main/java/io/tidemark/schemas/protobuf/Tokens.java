@@ -58,7 +58,7 @@ final class Tokens {
     /** Returns the text of the current token, and goes to the next. */
     String take() {
         if (current.kind() == Kind.END) {
-            throw error("the file ends too early");
+            throw error("unexpected end of file");
         }
         String text = current.text();
         current = following;
@@ -200,7 +200,7 @@ final class Tokens {
             } else if (source.startsWith("/*", at)) {
                 int end = source.indexOf("*/", at + 2);
                 if (end < 0) {
-                    throw errorAt(at, "the comment has no end");
+                    throw errorAt(at, "unterminated comment");
                 }
                 at = end + 2;
             } else {
@@ -236,7 +236,7 @@ final class Tokens {
         int at = start + 1;
         while (charAt(at) != source.charAt(start)) {
             if (at >= source.length() || charAt(at) == '\n') {
-                throw errorAt(start, "the string has no end");
+                throw errorAt(start, "unterminated string");
             }
             at += charAt(at) == '\\' ? 2 : 1;
         }

@@ -46,7 +46,7 @@ final class AvroEncoder {
     private void encode(Schema schema, JsonNode value) {
         values++;
         if (values > MAX_VALUES) {
-            throw MisfitException.costly("the data has more than " + MAX_VALUES + " values with its defaults");
+            throw MisfitException.costly("the data has more than " + MAX_VALUES + " values, including defaults");
         }
         switch (schema.getType()) {
             case NULL -> require(value.isNull(), "null", value);
@@ -236,7 +236,9 @@ final class AvroEncoder {
         try {
             encode(field.schema(), Accessor.defaultValue(field));
         } catch (MisfitException e) {
-            throw e.isCostly() ? e : new MisfitException("the field is missing, and its default does not fit its type");
+            throw e.isCostly()
+                    ? e
+                    : new MisfitException("the field is missing, and its default does not match its type");
         } finally {
             isInDefault = wasInDefault;
         }

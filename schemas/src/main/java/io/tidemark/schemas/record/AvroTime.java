@@ -46,8 +46,8 @@ record AvroTime(Kind kind, ChronoUnit unit) {
     enum Kind {
         DATE("a date such as 2026-05-20"),
         TIME("a time of day such as 14:30:00"),
-        INSTANT("a time with a zone such as 2026-05-20T14:30:00Z"),
-        LOCAL("a time without a zone such as 2026-05-20T14:30:00");
+        INSTANT("a time with a time zone, such as 2026-05-20T14:30:00Z"),
+        LOCAL("a time without a time zone, such as 2026-05-20T14:30:00");
 
         private final String example;
 

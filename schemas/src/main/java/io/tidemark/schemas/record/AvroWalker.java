@@ -40,7 +40,7 @@ final class AvroWalker {
     private void value(Schema schema, int depth) throws IOException {
         valuesLeft--;
         if (valuesLeft < 0) {
-            throw MisfitException.costly("the data has too many values that need no bytes");
+            throw MisfitException.costly("the data has too many values that are encoded in zero bytes");
         }
         switch (schema.getType()) {
             case NULL -> visitor.nullValue();

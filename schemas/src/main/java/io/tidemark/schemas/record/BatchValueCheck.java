@@ -39,7 +39,7 @@ final class BatchValueCheck implements ValueCheck {
     @Override
     public Optional<KafkaErrorDetails> refusal(Bytes value, List<RecordHeader> headers) {
         try {
-            CpuBudget.check("Send smaller batches: their values take long to validate.");
+            CpuBudget.check("Send smaller batches, because these values are slow to validate.");
         } catch (CpuLimitException e) {
             // A batch must not fail for good because of other batches.
             KafkaError error =
@@ -48,7 +48,7 @@ final class BatchValueCheck implements ValueCheck {
         }
         return TaggedBytes.find(RecordPart.VALUE, value, headers)
                 .map(this::refusal)
-                .orElseGet(() -> invalid("the value names no schema, but the topic needs one of " + subject));
+                .orElseGet(() -> invalid("the value has no schema id, but the topic requires a schema of " + subject));
     }
 
     private Optional<KafkaErrorDetails> refusal(TaggedBytes data) {
@@ -66,7 +66,7 @@ final class BatchValueCheck implements ValueCheck {
             last.get().codec().check(data);
             return Optional.empty();
         } catch (MisfitException e) {
-            return invalid("the value does not fit schema " + last.get().id() + ": " + e.getMessage());
+            return invalid("the value does not match schema " + last.get().id() + ": " + e.getMessage());
         }
     }
 

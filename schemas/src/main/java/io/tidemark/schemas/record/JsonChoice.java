@@ -154,7 +154,7 @@ final class JsonChoice implements Shape.Selector {
         AtomicReference<Optional<Named>> found = new AtomicReference<>(Optional.empty());
         JsonValues.withTree(json.getBytes(UTF_8), value -> found.set(select(candidates, value, stepsLeft)));
         return found.get()
-                .orElseThrow(() -> new MisfitException("fits no branch of its union"))
+                .orElseThrow(() -> new MisfitException("matches no branch of its union"))
                 .name();
     }
 
@@ -174,7 +174,7 @@ final class JsonChoice implements Shape.Selector {
 
     private static void spend(AtomicLong stepsLeft, long steps) {
         if (stepsLeft.addAndGet(-steps) < 0) {
-            throw MisfitException.costly("the unions of the record need too many steps");
+            throw MisfitException.costly("resolving the record's unions takes too many steps");
         }
     }
 

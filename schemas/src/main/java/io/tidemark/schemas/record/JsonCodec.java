@@ -67,7 +67,7 @@ final class JsonCodec implements Codec {
                             .isEmpty();
         } catch (MisfitException e) {
             compiled = (member, value, onEnd) -> {
-                throw new MisfitException("the schema cannot validate, because " + e.reason());
+                throw new MisfitException("the schema cannot be used for validation, because " + e.reason());
             };
         }
         members = Optional.of(compiled);
@@ -89,7 +89,7 @@ final class JsonCodec implements Codec {
             compiled = value -> JsonValidation.run(schema, value);
         } catch (MisfitException e) {
             compiled = value -> {
-                throw new MisfitException("the schema cannot validate, because " + e.reason());
+                throw new MisfitException("the schema cannot be used for validation, because " + e.reason());
             };
         }
         validator = Optional.of(compiled);

@@ -39,14 +39,14 @@ final class JsonNumbers {
     static long signed(JsonNode value, int bits) {
         return whole(value)
                 .filter(number -> number.bitLength() < bits)
-                .orElseThrow(() -> MisfitException.expected("a whole number of " + bits + " bits", value))
+                .orElseThrow(() -> MisfitException.expected("a " + bits + "-bit integer", value))
                 .longValue();
     }
 
     static long unsigned(JsonNode value, int bits) {
         return whole(value)
                 .filter(number -> number.signum() >= 0 && number.bitLength() <= bits)
-                .orElseThrow(() -> MisfitException.expected("a whole number of " + bits + " bits without sign", value))
+                .orElseThrow(() -> MisfitException.expected("an unsigned " + bits + "-bit integer", value))
                 .longValue();
     }
 

@@ -14,14 +14,14 @@ record JsonPattern(Pattern compiled, RegexSize size) {
         try {
             RegexSize size = RegexSize.of(forRe2);
             if (size.repetitions() > MAX_REPETITIONS) {
-                throw unusable(text, "the product of its nested counts is above " + MAX_REPETITIONS);
+                throw unusable(text, "the product of its nested repetition counts exceeds " + MAX_REPETITIONS);
             }
             return new JsonPattern(Pattern.compile(forRe2), size);
         } catch (PatternSyntaxException e) {
             throw unusable(
                     text,
-                    e.getDescription() + ". RE2 has no lookahead, lookbehind or backreference, and no count above "
-                            + MAX_REPETITIONS);
+                    e.getDescription() + ". RE2 does not support lookahead, lookbehind, backreferences, or repetition"
+                            + " counts above " + MAX_REPETITIONS);
         } catch (IllegalArgumentException e) {
             throw unusable(text, String.valueOf(e.getMessage()));
         }

@@ -80,7 +80,7 @@ final class JsonValidation extends ExecutionContext {
         depth++;
         if (depth > MAX_NESTED_KEYWORDS) {
             throw MisfitException.costly("the validation goes through more than " + MAX_NESTED_KEYWORDS
-                    + " nested keywords. Does a $ref lead in a circle?");
+                    + " nested keywords. Check for a circular $ref.");
         }
         memory.growTo(Long.highestOneBit(steps) * 2 * STEP_BYTES);
     }

@@ -161,7 +161,7 @@ final class JsonValues {
             parser.nextToken();
             try {
                 if (object.replace(name, value(depth)) != null) {
-                    throw new MisfitException("the field is there twice");
+                    throw new MisfitException("the field appears twice");
                 }
             } catch (MisfitException e) {
                 throw e.inField(name);
@@ -186,7 +186,7 @@ final class JsonValues {
         String text = parser.getText();
         for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
             if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
-                throw new MisfitException("the text has an unpaired surrogate");
+                throw new MisfitException("the string has an unpaired surrogate");
             }
         }
         return text;

@@ -86,7 +86,8 @@ final class ProtobufEncoder {
             throw new MisfitException(
                     type.isPresent()
                             ? "an Any of this type has only the fields @type and value"
-                            : "the schema does not import this type, so give its bytes as base64 in the field value");
+                            : "the schema does not import this type, so pass its bytes as base64 in"
+                                    + " the field named value");
         }
         if (type.isEmpty()) {
             field(any.findFieldByNumber(2), content.get("value"));
@@ -108,11 +109,11 @@ final class ProtobufEncoder {
                 return;
             }
             if (given.put(field, content) != null) {
-                throw new MisfitException("the field is there under both of its names");
+                throw new MisfitException("the field appears under both of its names");
             }
             if (field.getContainingOneof() != null && !oneofs.add(field.getContainingOneof())) {
-                throw new MisfitException(
-                        "the oneof " + field.getContainingOneof().getName() + " has another member");
+                throw new MisfitException("another member of the oneof "
+                        + field.getContainingOneof().getName() + " is already set");
             }
         });
         facts.requireAll(given::containsKey);

@@ -63,7 +63,8 @@ public record RegexSize(long steps, int groups, long repetitions) {
         }
         // RE2/J never ends its search for the other case of some letters, such as U+1C80.
         if (IGNORES_CASE.matcher(text).find() && BEYOND_ASCII.matcher(text).find()) {
-            throw new IllegalArgumentException("A regular expression with the flag i may have only ASCII characters.");
+            throw new IllegalArgumentException(
+                    "A regular expression with the i flag may contain only ASCII characters.");
         }
         try {
             return measure(TREE.parse().invoke(null, text, PERL_SYNTAX), 0);
@@ -104,8 +105,8 @@ public record RegexSize(long steps, int groups, long repetitions) {
     }
 
     private static IllegalArgumentException tooLarge() {
-        return new IllegalArgumentException("The regular expression is too large. It may have " + MAX_STEPS
-                + " characters with all repetitions written out, and " + MAX_GROUPS + " groups.");
+        return new IllegalArgumentException("The regular expression is too large. It may have at most " + MAX_STEPS
+                + " characters with all repetitions expanded, and at most " + MAX_GROUPS + " groups.");
     }
 
     /** Returns about how much memory the compiled pattern needs during a match. */

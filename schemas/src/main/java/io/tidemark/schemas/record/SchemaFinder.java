@@ -55,7 +55,7 @@ final class SchemaFinder {
     /** Returns why {@link #find} has found nothing. */
     String causeOfMiss(SchemaTag tag) {
         return unreadable.contains(tag)
-                ? "the schema with the " + tag + " cannot be read; the log of the server has the cause"
+                ? "the schema with the " + tag + " cannot be read; the server log has the cause"
                 : "the registry has no schema with the " + tag;
     }
 

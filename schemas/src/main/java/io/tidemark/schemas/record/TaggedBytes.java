@@ -56,7 +56,8 @@ record TaggedBytes(SchemaTag tag, Optional<Bytes> headerRest, Bytes data) {
 
     void requireDecodableSize() {
         if (data.size() > RecordLimits.MAX_DECODED_BYTES) {
-            throw new MisfitException("data above " + (RecordLimits.MAX_DECODED_BYTES >> 20) + " MiB is not decoded");
+            throw new MisfitException(
+                    "data larger than " + (RecordLimits.MAX_DECODED_BYTES >> 20) + " MiB is not decoded");
         }
     }
 

@@ -45,8 +45,8 @@ record CompatibilityCheck(SchemaLookup lookup, RegistrySettings settings, Semaph
         Run run = new Run(candidate.source(), versions.iterator());
         try {
             do {
-                SchemaLimits.checkCpuTime(
-                        "Compare with fewer versions: delete old ones, or choose a level that is not transitive.");
+                SchemaLimits.checkCpuTime("Compare with fewer versions: delete old ones, or choose a compatibility"
+                        + " level that is not transitive.");
                 run.requireMayBegin();
             } while (candidate.source().withParsed(run::takeTurn));
             return run.messages.stream().limit(Conflicts.MAX).toList();
@@ -102,13 +102,13 @@ record CompatibilityCheck(SchemaLookup lookup, RegistrySettings settings, Semaph
         RegistrySettings.Level level = settings.levelOrDefault();
         return Stream.concat(
                 level.isBackward()
-                        ? describe(candidate, earlier, "The new schema cannot read data of " + name)
+                        ? describe(candidate, earlier, "The new schema cannot read data written with " + name)
                         : Stream.empty(),
                 level.isForward()
                         ? describe(
                                 earlier,
                                 candidate,
-                                "Version " + version.number() + " cannot read data of the new schema")
+                                "Version " + version.number() + " cannot read data written with the new schema")
                         : Stream.empty());
     }
 

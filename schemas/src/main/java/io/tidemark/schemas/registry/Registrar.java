@@ -69,14 +69,16 @@ public final class Registrar {
         RegistrySettings effective = settings.effective(subject.settings());
         if (effective.modeOrDefault() != Mode.READWRITE) {
             throw SubjectSettings.wrongMode(
-                    subject.name(), effective.modeOrDefault(), "A new schema without an id needs the mode READWRITE.");
+                    subject.name(),
+                    effective.modeOrDefault(),
+                    "Registering a schema without an id requires READWRITE mode.");
         }
         CompatibilityCheck check = new CompatibilityCheck(lookup, effective, slowCheck);
         List<String> messages = check.messages(candidate, check.relevantVersions(subject));
         if (!messages.isEmpty()) {
             throw SchemaError.INCOMPATIBLE.exception("The schema is incompatible with the subject "
-                    + SchemaException.quoted(subject.name()) + ", whose level is " + effective.levelOrDefault() + ". "
-                    + String.join(" ", messages));
+                    + SchemaException.quoted(subject.name()) + ", whose compatibility level is "
+                    + effective.levelOrDefault() + ". " + String.join(" ", messages));
         }
         int number = nextNumber(subject);
         requireRoom(subject, candidate, number);
@@ -112,12 +114,13 @@ public final class Registrar {
             return new RegistryStore.Change<>(subject, known.get());
         }
         if (mode != Mode.IMPORT) {
-            throw SubjectSettings.wrongMode(subject.name(), mode, "A new schema with an id needs the mode IMPORT.");
+            throw SubjectSettings.wrongMode(
+                    subject.name(), mode, "Registering a schema with an id requires IMPORT mode.");
         }
         int number = givenNumber.orElseGet(() -> nextNumber(subject));
         if (subject.version(number).isPresent()) {
             throw SchemaError.NOT_PERMITTED.exception("Version " + number + " of the subject "
-                    + SchemaException.quoted(subject.name()) + " has another schema or another id.");
+                    + SchemaException.quoted(subject.name()) + " already exists with a different schema or id.");
         }
         requireRoom(subject, candidate, number);
         ids.addImported(schema);
@@ -153,8 +156,9 @@ public final class Registrar {
     private void requireRoom(Subject subject, Candidate candidate, int number) {
         Subject larger = subject.with(List.of(candidate.asVersion(number, Integer.MAX_VALUE)));
         if (larger.versions().size() > SchemaLimits.MAX_VERSIONS || !RegistryStore.fits(larger)) {
-            throw SchemaError.TOO_LARGE.exception("The subject " + SchemaException.quoted(subject.name())
-                    + " is full with " + subject.versions().size() + " versions. Delete old ones permanently.");
+            throw SchemaError.TOO_LARGE.exception(
+                    "The subject " + SchemaException.quoted(subject.name()) + " has reached its limit with "
+                            + subject.versions().size() + " versions. Permanently delete old versions.");
         }
         quota.requireRoomFor(subject);
     }

@@ -35,15 +35,15 @@ final class SchemaIds {
             }
             int lastId = taken.map(StoredSchema::id).orElse(0);
             if (lastId == Integer.MAX_VALUE) {
-                throw SchemaError.NOT_PERMITTED.exception(
-                        "No id is left, because the id " + lastId + " is taken. Import the schema with a free id.");
+                throw SchemaError.NOT_PERMITTED.exception("No schema ids are left, because the id " + lastId
+                        + " is taken. Import the schema with an unused id.");
             }
             taken = Optional.of(lookup.add(new StoredSchema(lastId + 1, content.fingerprint(), content)));
         }
         throw new StoreUnavailableException(
                 StoreUnavailableException.Effect.NONE,
                 StoreUnavailableException.Kind.THROTTLED,
-                "too many processes register schemas at the same time");
+                "too many processes are registering schemas at the same time");
     }
 
     /**
@@ -67,7 +67,7 @@ final class SchemaIds {
 
     private static void requireSame(StoredSchema schema, StoredSchema stored, String key) {
         if (!stored.content().hash().equals(schema.content().hash())) {
-            throw SchemaError.NOT_PERMITTED.exception("Another schema has the " + key + ".");
+            throw SchemaError.NOT_PERMITTED.exception("Another schema already has the " + key + ".");
         }
     }
 }

@@ -111,8 +111,8 @@ record SchemaSource(SchemaType type, String text, Bytes descriptor, List<Referen
             SchemaContent content = byId.apply(link.id());
             bytes += content.size();
             if (bytes > SchemaLimits.MAX_REFERENCED_BYTES) {
-                throw SchemaError.TOO_LARGE.exception("The references of the schema have more than "
-                        + SchemaLimits.MAX_REFERENCED_BYTES + " bytes together.");
+                throw SchemaError.TOO_LARGE.exception("The schema's references have more than "
+                        + SchemaLimits.MAX_REFERENCED_BYTES + " bytes in total.");
             }
             addAll(content.links());
             loaded.add(new ReferencedSchema(link.reference().name(), content));

@@ -58,7 +58,7 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
                 .sorted(PREFERRED.reversed())
                 .filter(version -> {
                     SchemaLimits.checkCpuTime(
-                            "Give the schema with its metadata, or delete old versions of the subject.");
+                            "Send the schema with its metadata, or delete old versions of the subject.");
                     Bytes hash =
                             hashes.with(lookup.existing(version.id()).content().metadata());
                     return SchemaContent.fingerprintOf(hash).equals(fingerprintOf.apply(version));
@@ -74,11 +74,13 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
     /** Returns what to add to the message that no version has the candidate. */
     String advice() {
         if (candidate.isRenumbered()) {
-            return " With normalize=true, the types of maps do not count as messages. Register the schema with it too.";
+            return " With normalize=true, map entry types do not count as messages."
+                    + " Register the schema with normalize=true as well.";
         }
         return hasMapBesideMessage()
-                ? " With a map before a nested message, a text and its generated code are two schemas."
-                        + " Declare maps after nested messages, or let the client register its schema."
+                ? " If a map is declared before a nested message, the .proto text and its generated"
+                        + " code count as two different schemas. Declare maps after nested messages, or let"
+                        + " the client register its schema."
                 : "";
     }
 
@@ -101,7 +103,8 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
     }
 
     private boolean has(StoredSchema stored, Bytes wanted, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
-        SchemaLimits.checkCpuTime("Give the schema as the registry has it, or delete old versions of the subject.");
+        SchemaLimits.checkCpuTime(
+                "Send the schema exactly as the registry stores it, or delete old versions of the subject.");
         SchemaContent content = stored.content();
         if (content.type() != definition.type()) {
             return false;

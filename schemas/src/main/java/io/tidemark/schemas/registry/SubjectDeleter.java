@@ -87,6 +87,6 @@ public final class SubjectDeleter {
     }
 
     private static String softDeleted(String what) {
-        return what + " is soft-deleted already. To remove it, add permanent=true.";
+        return what + " is already soft-deleted. To delete it permanently, add permanent=true.";
     }
 }

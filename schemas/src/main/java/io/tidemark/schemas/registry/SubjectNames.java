@@ -30,7 +30,7 @@ public final class SubjectNames {
             throw invalid(name, "it must not end with a slash.");
         }
         if (name.startsWith(":.")) {
-            throw invalid(name, "it names a context, and this registry has none.");
+            throw invalid(name, "it specifies a context, and this registry does not support contexts.");
         }
         return name;
     }

@@ -87,7 +87,7 @@ public final class SubjectSettings {
     static SchemaException wrongMode(String subject, Mode mode, String advice) {
         String owner =
                 subject.equals(Subject.GLOBAL) ? "The registry" : "The subject " + SchemaException.quoted(subject);
-        return SchemaError.NOT_PERMITTED.exception(owner + " is in the mode " + mode + ". " + advice);
+        return SchemaError.NOT_PERMITTED.exception(owner + " is in " + mode + " mode. " + advice);
     }
 
     public static SchemaException noOwnConfig(String subject) {

@@ -124,8 +124,8 @@ final class JsonCompatibilityTest {
         {'type':['string','null'],'title':'new'} | {'type':'string'} | ok
         {'oneOf':[{'type':'null'},{'type':'string'}]} | {'type':['null','string'],'maxLength':5} | ok
         {'enum':['a','b']} | {'enum':['a']} | ok
-        {'enum':['a']} | {'enum':['a','b']} | lacks the writer's value "b"
-        {'const':1} | {'enum':[1.0,10]} | lacks the writer's value "10"
+        {'enum':['a']} | {'enum':['a','b']} | is missing the writer's value "b"
+        {'const':1} | {'enum':[1.0,10]} | is missing the writer's value "10"
         {'maxLength':9} | {'maxLength':5} | ok
         {'maxLength':5} | {'maxLength':9} | maxLength is new or stricter
         {'maxLength':5} | {'type':'integer'} | ok
@@ -144,7 +144,7 @@ final class JsonCompatibilityTest {
         {'properties':{'next':{'$ref':'#'},'a':{'type':'number'}}} | {'properties':{'next':{'$ref':'#'},'a':{'type':'integer'}}} | ok
         {'items':{'$ref':'#/$defs/a'},'$defs':{'a':{'type':'null'}}} | {'items':{'$ref':'#/$defs/a'},'$defs':{'a':{}}} | at /items:
         {'oneOf':[{'const':1},{'const':2},{'const':3}]} | {'oneOf':[{'const':1},{'const':2}]} | ok
-        {'oneOf':[{'required':['a']},{'required':['b']}]} | {'required':['a']} | may fit several branches
+        {'oneOf':[{'required':['a']},{'required':['b']}]} | {'required':['a']} | may match several branches
         {'oneOf':[{'properties':{'k':{'const':1}}},{'properties':{'k':{'const':2}}}]} | {'type':'object','properties':{'k':{'const':1}},'required':['k']} | ok
         """)
     void readerMustAcceptAllThatTheWriterAllows(String reader, String writer, String expected) {

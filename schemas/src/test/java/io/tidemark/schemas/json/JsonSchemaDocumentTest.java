@@ -74,7 +74,7 @@ final class JsonSchemaDocumentTest {
                         "{'$id':'%s','$ref':'b.json'}",
                         "{'$ref':'#/x','x':{'$ref':'%s'}}")) {
                     assertRefused(SchemaError.BAD_SCHEMA, () -> parse(text.formatted(address)))
-                            .contains("fetches no address");
+                            .contains("does not fetch URLs");
                 }
                 assertThat(parse("{'$schema':'" + address + "'}").text()).contains(address);
             }
@@ -91,7 +91,7 @@ final class JsonSchemaDocumentTest {
         {'properties':{'a':'string'}} | /properties/a must be a schema
         {'anyOf':{}} | /anyOf must be a list
         {'maxLength':'5'} | /maxLength must be a number
-        {'items':{'$ref':'#/$defs/a'}} | at /items/$ref: "#/$defs/a" leads to nothing
+        {'items':{'$ref':'#/$defs/a'}} | at /items/$ref: "#/$defs/a" cannot be resolved
         {} {} | not JSON
         """)
     void invalidSchemaIsRefusedWithPathAndCause(String text, String cause) {

@@ -168,10 +168,10 @@ final class ProtobufSchemaTest {
         message A { optional int32 a = 1; optional int32 b = 1; } | has already been used
         message A { optional group G = 1 {} } | groups are not supported
         edition = '2023'; message A { A a = 1 [features.message_encoding = DELIMITED]; } | groups are not supported
-        message A { map<double, A> a = 1; } | the key of a map
+        message A { map<double, A> a = 1; } | a map key
         import '/etc/hostname'; | has no reference with that name
         option java_package = 5; | the option java_package cannot have the value 5
-        message A { /* | the comment has no end
+        message A { /* | unterminated comment
         syntax = 'proto4'; | the syntax must be
         // nothing | it is empty
         hello | nor a descriptor in base64
@@ -184,18 +184,18 @@ final class ProtobufSchemaTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         message A { optional int64 b = 1; optional bytes c = 3; } message B {} | message A { optional int32 a = 1; optional bool x = 2; } | ok
         package b; | package a; | the reader has the package "b"
-        message A {} | message A { message B {} } | at /A.B: the reader lacks the writer's message
+        message A {} | message A { message B {} } | at /A.B: the reader is missing the writer's message
         message A {} | message A { map<int32, int32> a = 1; } | ok
         message A { map<int32, string> a = 1; } | message A { map<int32, int32> a = 1; } | at /A.AEntry/value:
         message A { optional string a = 1; } | message A { optional int32 a = 1; } | at /A/a: the reader has string, and the writer has int32
         message A { optional sint32 a = 1; } | message A { optional int32 a = 1; } | the reader has sint32
-        message A { repeated int32 a = 1; } | message A { optional int32 a = 1; } | only the reader has a repeated number
+        message A { repeated int32 a = 1; } | message A { optional int32 a = 1; } | only the reader has a repeated numeric field
         message A { repeated string a = 1; } | message A { optional string a = 1; } | ok
         message A { required int32 a = 1; } | message A {} | the reader requires the field
-        message A {} | message A { required int32 a = 1; } | lacks the writer's required field
-        message A { oneof o { int32 a = 1; } } | message A { oneof o { int32 a = 1; int32 b = 2; } } | lacks this member
+        message A {} | message A { required int32 a = 1; } | is missing the writer's required field
+        message A { oneof o { int32 a = 1; } } | message A { oneof o { int32 a = 1; int32 b = 2; } } | is missing this member
         message A { oneof o { int32 a = 1; int32 b = 2; } } | message A { optional int32 a = 1; } | ok
-        message A { oneof o { int32 a = 1; int32 b = 2; } } | message A { optional int32 a = 1; optional int32 b = 2; } | at /A/o: the reader's oneof joins
+        message A { oneof o { int32 a = 1; int32 b = 2; } } | message A { optional int32 a = 1; optional int32 b = 2; } | at /A/o: the reader's oneof contains several fields
         syntax = 'proto3'; message A {} | syntax = 'proto3'; message A { optional int32 a = 1; } | ok
         message A { optional B a = 1; } message B { optional bool b = 1; } | message A { optional A a = 1; } | at /B/b: the reader has bool
         """)

@@ -82,15 +82,15 @@ final class AvroCodecTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'int' | 1.5 | $: expected a whole number of 32 bits, but found 1.5",
-                "'int' | 2147483648 | $: expected a whole number of 32 bits",
-                "'long' | '1' | $: expected a whole number of 64 bits, but found '1'",
+                "'int' | 1.5 | $: expected a 32-bit integer, but found 1.5",
+                "'int' | 2147483648 | $: expected a 32-bit integer",
+                "'long' | '1' | $: expected a 64-bit integer, but found '1'",
                 "'float' | 16777217 | $: a float cannot hold 16777217 without rounding",
                 "'float' | 1e39 | $: a float cannot hold",
                 "'double' | 1e-399 | $: a double cannot hold",
                 "'double' | 1e999999999 | $: the exponent of a number is too large",
                 "'bytes' | '€' | $: expected bytes as a string",
-                "'string' | '\\ud800' | $: the text has an unpaired surrogate",
+                "'string' | '\\ud800' | $: the string has an unpaired surrogate",
                 "{'type':'fixed','name':'F','size':2} | 'a' | $: expected 2 bytes, but found 1",
                 "{'type':'enum','name':'E','symbols':['X']} | 'x' | $: expected a symbol of the enum E",
                 "['int','string'] | 1 | $: expected an object with one field that names a branch (int, string)",
@@ -98,10 +98,10 @@ final class AvroCodecTest {
                 DECIMAL + " | 100 | $: 100 does not fit into a decimal with precision 4 and scale 2",
                 DECIMAL + " | '\\u0004â' | $: expected a decimal number",
                 MILLIS + " | '2026-05-20T14:30:00.0001Z' | $: '2026-05-20T14:30:00.0001Z' would be rounded to millis",
-                MILLIS + " | '2026-02-30 14:30:00Z' | $: expected a time with a zone",
-                MILLIS + " | '2026-05-20T14:30:00' | $: expected a time with a zone",
-                "{'type':'long','logicalType':'timestamp-nanos'} | '2300-01-01T00:00:00Z' | $: expected a whole number of 64",
-                "{'type':'map','values':'int'} | {'a':1,'a':2} | $.a: the field is there twice",
+                MILLIS + " | '2026-02-30 14:30:00Z' | $: expected a time with a time zone",
+                MILLIS + " | '2026-05-20T14:30:00' | $: expected a time with a time zone",
+                "{'type':'long','logicalType':'timestamp-nanos'} | '2300-01-01T00:00:00Z' | $: expected a 64-bit integer",
+                "{'type':'map','values':'int'} | {'a':1,'a':2} | $.a: the field appears twice",
             })
     void jsonThatWouldChangeIsRefusedWithItsCause(String schema, String json, String message) {
         assertMisfit(() -> avro(schema).encode(json), message);
@@ -139,7 +139,7 @@ final class AvroCodecTest {
         TestCodec codec = avro("{'type':'record','name':'R','fields':[{'name':'a','type':'int','default':null}]}");
 
         assertThat(codec.encode("{'a':1}")).isEqualTo(hex("02"));
-        assertMisfit(() -> codec.encode("{}"), "$.a: the field is missing, and its default does not fit its type");
+        assertMisfit(() -> codec.encode("{}"), "$.a: the field is missing, and its default does not match its type");
     }
 
     @ParameterizedTest

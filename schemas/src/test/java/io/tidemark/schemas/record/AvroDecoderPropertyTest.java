@@ -110,7 +110,7 @@ public final class AvroDecoderPropertyTest {
         try {
             encoded = codec.encodeExactly(json);
         } catch (MisfitException e) {
-            assertThat(e.getMessage()).containsAnyOf("the field is there twice", "the JSON has more than");
+            assertThat(e.getMessage()).containsAnyOf("the field appears twice", "the JSON has more than");
             return;
         }
         assertThat(codec.decode(encoded)).isEqualTo(json);

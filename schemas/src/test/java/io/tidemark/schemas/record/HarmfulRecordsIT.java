@@ -100,7 +100,7 @@ public final class HarmfulRecordsIT {
                                         .encode("[" + "{},".repeat(10_000) + "{}]")),
                 new Case(
                         "second tries of unions",
-                        "values with its defaults",
+                        "values, including defaults",
                         () -> avro("{'type':'record','name':'R','fields':[{'name':'R','type':['null','R']}]}")
                                 .encode("{'R':".repeat(60) + "1" + "}".repeat(60))),
                 new Case(
@@ -142,7 +142,7 @@ public final class HarmfulRecordsIT {
                         "does not match",
                         () -> jsonSchema("{'pattern':'^(a+)+$'}").encode("'" + "a".repeat(10_000) + "!'")),
                 new Case(
-                        "nested counts",
+                        "nested repetition counts",
                         "too large",
                         () -> jsonSchema("{'pattern':'((a{1000}){1000}){1000}'}")
                                 .encode("'a'")),

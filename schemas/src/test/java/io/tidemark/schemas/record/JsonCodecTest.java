@@ -75,9 +75,10 @@ final class JsonCodecTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'pattern':'^(?=a)'} | RE2 has no lookahead",
-                "{'patternProperties':{'(a{100}){11}':true}} | the product of its nested counts is above 1000",
-                "{'pattern':'^.{1,2048}$'} | no count above 1000",
+                "{'pattern':'^(?=a)'} | RE2 does not support lookahead",
+                "{'patternProperties':{'(a{100}){11}':true}} | the product of its nested"
+                        + " repetition counts exceeds 1000",
+                "{'pattern':'^.{1,2048}$'} | repetition counts above 1000",
                 "{" + NEWEST + "'items':[true]} | its items has a value that its draft does not allow",
                 "{'enum':[1e999999999]} | the exponent of a number is too large",
                 "{" + NEWEST + "'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'}} | it has $dynamicRef",
@@ -85,7 +86,8 @@ final class JsonCodecTest {
     void schemaThatCannotValidateSaysWhyAndStillDecodes(String schema, String reason) {
         TestCodec codec = jsonSchema(schema);
 
-        assertThatThrownBy(() -> codec.encode("'a'")).hasMessageContainingAll("the schema cannot validate", reason);
+        assertThatThrownBy(() -> codec.encode("'a'"))
+                .hasMessageContainingAll("the schema cannot be used for validation", reason);
         assertThat(codec.decode("[1]".getBytes(UTF_8))).isEqualTo("[1]");
     }
 

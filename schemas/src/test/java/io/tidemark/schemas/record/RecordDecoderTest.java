@@ -147,7 +147,7 @@ final class RecordDecoderTest {
     void valueAboveOneMebibyteGetsAnError() {
         assertThat(decoder.decode(RecordPart.VALUE, record(tagged(id, "00".repeat((1 << 20) + 1))))
                         .flatMap(Decoded::error))
-                .contains("$: data above 1 MiB is not decoded");
+                .contains("$: data larger than 1 MiB is not decoded");
     }
 
     @Test

@@ -69,10 +69,10 @@ final class ValueValidationTest {
         assertThat(refusal.error()).isEqualTo(KafkaError.INVALID_RECORD);
         assertThat(refusal.recordErrors().stream().map(error -> error.batchIndex() + " " + error.message()))
                 .containsExactly(
-                        "1 the value names no schema, but the topic needs one of orders-value",
+                        "1 the value has no schema id, but the topic requires a schema of orders-value",
                         "2 the registry has no schema with the id 99",
                         "3 the schema with the id 2 is not a live version of orders-value",
-                        "4 the value does not fit schema 1: $.id: the data ends too early");
+                        "4 the value does not match schema 1: $.id: the data ends too early");
         assertThat(TopicEnvironment.readFrom(env.process, 0, 0)).isEmpty();
     }
 

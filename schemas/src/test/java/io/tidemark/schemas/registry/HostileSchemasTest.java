@@ -35,7 +35,7 @@ final class HostileSchemasTest {
 
     static Stream<Arguments> tooLarge() {
         return Stream.of(
-                Arguments.of("types if each use", AVRO, doubling(40, "'int'")),
+                Arguments.of("types when each use", AVRO, doubling(40, "'int'")),
                 Arguments.of(
                         "levels deep",
                         AVRO,
@@ -65,7 +65,7 @@ final class HostileSchemasTest {
                 Arguments.of("levels deep", PROTOBUF, "message M {".repeat(20_000)),
                 Arguments.of("characters", PROTOBUF, "package " + "p.".repeat(50_000) + "p;"),
                 Arguments.of(
-                        "characters together",
+                        "characters in total",
                         PROTOBUF,
                         "package " + "p".repeat(1_000) + ";"
                                 + join(15_000, i -> "message M" + i + "{}", "", "")

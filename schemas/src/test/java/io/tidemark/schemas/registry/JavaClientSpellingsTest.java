@@ -121,7 +121,7 @@ final class JavaClientSpellingsTest {
     void normalizedTextDoesNotGetAnIdThatCountsItsMaps(boolean isOfRelease4) {
         SubjectVersion old = isOfRelease4 ? storeAsRelease4("// orders\n" + SHORT_MAP) : register("s", WRITTEN_OUT);
         assertThatThrownBy(() -> registry.subjects().find("s", normalized(WRITTEN_OUT), false))
-                .hasMessageContaining("Register the schema with it too");
+                .hasMessageContaining("Register the schema with normalize=true as well");
 
         SubjectVersion version = registry.registrar().register("s", normalized(WRITTEN_OUT));
 

@@ -84,7 +84,7 @@ final class RegistrarTest {
 
         assertThatThrownBy(() -> CountedCpu.secondPerLook(0).call(() -> register("s", record("a", "new?"))))
                 .isInstanceOf(CpuLimitException.class)
-                .hasMessageContaining("Send this one again");
+                .hasMessageContaining("Send this request again");
     }
 
     @Test
@@ -113,7 +113,7 @@ final class RegistrarTest {
         registerTransitiveVersions(2);
 
         assertThatThrownBy(() -> CountedCpu.secondPerLook(1).call(() -> register("s", record("a", "f1"))))
-                .hasMessageContaining("cannot read data of version 1")
+                .hasMessageContaining("cannot read data written with version 1")
                 .hasMessageNotContaining("version 2");
     }
 
@@ -234,7 +234,7 @@ final class RegistrarTest {
         assertRefused(SchemaError.INCOMPATIBLE, () -> register("s", many))
                 .contains(
                         "level is BACKWARD",
-                        "cannot read data of version 1 at /f0: the reader's field has no default",
+                        "cannot read data written with version 1 at /f0: the reader's field has no default",
                         "/f9")
                 .doesNotContain("/f10");
         assertRefused(
@@ -364,7 +364,7 @@ final class RegistrarTest {
     void importOfATakenIdVersionOrGuidIsRefused() {
         SubjectVersion taken = register("s", record("a"));
         assertRefused(SchemaError.NOT_PERMITTED, () -> importVersion("s", record("b"), 9, 2))
-                .contains("needs the mode IMPORT");
+                .contains("requires IMPORT mode");
         registry.settings().setMode("s", Mode.IMPORT);
         Registrar.Origin takenGuid = new Registrar.Origin(9, Optional.empty(), Optional.of(taken.fingerprint()));
 
@@ -375,7 +375,7 @@ final class RegistrarTest {
         assertRefused(SchemaError.NOT_PERMITTED, () -> registry.registrar().importVersion("s", record("b"), takenGuid))
                 .contains("GUID");
         assertRefused(SchemaError.NOT_PERMITTED, () -> register("s", record("a", "b?")))
-                .contains("mode IMPORT");
+                .contains("IMPORT mode");
         assertThat(registry.lookup().highestId()).isEqualTo(1);
     }
 
@@ -386,7 +386,7 @@ final class RegistrarTest {
         registry.settings().removeMode("s");
 
         assertRefused(SchemaError.BAD_VERSION, () -> register("s", record()));
-        assertRefused(SchemaError.NOT_PERMITTED, () -> register("t", record())).contains("No id is left");
+        assertRefused(SchemaError.NOT_PERMITTED, () -> register("t", record())).contains("No schema ids are left");
     }
 
     @Test
