@@ -50,7 +50,7 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
                 }
                 if (!isTemporary || call.capToTimeLeft(PAUSE).compareTo(PAUSE) < 0) {
                     call.addError("HTTP_" + e.problem().status());
-                    throw new IllegalStateException(e.getMessage() + " Changes made before this: " + changes.size()
+                    throw new IllegalStateException(e.getMessage() + " Changes made before the error: " + changes.size()
                             + ". " + advice(isTemporary, !changes.isEmpty()));
                 }
             }
@@ -59,16 +59,17 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
 
     private static String advice(boolean isTemporary, boolean hasProgress) {
         if (!isTemporary) {
-            return "Remove the cause, and apply again.";
+            return "Fix the cause, and apply again.";
         }
         return hasProgress
-                ? "The next apply goes on from there."
-                : "The next apply begins again. If the store works and the time is too short, run tidemark apply.";
+                ? "The next apply resumes from there."
+                : "The next apply starts from the beginning. If the store is healthy and the"
+                        + " function keeps running out of time, run tidemark apply.";
     }
 
     private JsonNode send(String method, String path, JsonNode body, FunctionInvocation call) {
         if (call.isLate()) {
-            throw new HttpErrorException(HttpError.unavailable("The function admin has no time left."));
+            throw new HttpErrorException(HttpError.unavailable("The admin function ran out of time."));
         }
         String[] target = ("/v3/clusters/" + service.clusterId() + path).split("\\?", 2);
         GatewayEvent request = new GatewayEvent(

@@ -69,7 +69,8 @@ final class QuotaReadWidth implements ReadWidth {
             return OptionalInt.of(lambda.getAccountSettings().accountLimit().unreservedConcurrentExecutions());
         } catch (RuntimeException e) {
             LOG.warn(
-                    "cannot read Lambda's quota, so large reads keep their current parallelism, reason={}",
+                    "cannot read the Lambda concurrency quota, so large reads keep their current"
+                            + " parallelism, reason={}",
                     e.toString());
             return OptionalInt.empty();
         }

@@ -117,7 +117,8 @@ public final class SnapStartWarmup {
         try {
             var _ = LZ4Factory.nativeInstance();
         } catch (LinkageError | AssertionError e) {
-            throw new IllegalStateException("the native lz4 does not load, so its batches are read more slowly", e);
+            throw new IllegalStateException(
+                    "the native lz4 library cannot be loaded, so lz4 batches are read more slowly", e);
         }
     }
 

@@ -322,7 +322,7 @@ final class ApplyEventTest {
 
         assertThatThrownBy(() -> apply(topics))
                 .hasMessageContaining("write 2026-01.")
-                .hasMessageNotContaining("goes on");
+                .hasMessageNotContaining("resumes");
         apply(topics.replace("2026", "2026-01"));
 
         assertThat(get("t/subscriptions/s").path("start").asText()).isEqualTo("2026-01-01T00:00:00Z");
@@ -334,8 +334,9 @@ final class ApplyEventTest {
         FaultInjector store =
                 new FaultInjector().fail(call -> get("a").has("topic_name") && get("b").has("topic_name"));
 
-        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("goes on");
-        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("begins again");
+        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("resumes");
+        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store))
+                .hasMessageContaining("starts from the beginning");
     }
 
     @Test
@@ -441,7 +442,7 @@ final class ApplyEventTest {
         assertThat(result("leftovers", "'t':{'configs':{'segment.ms':5}}", slow))
                 .singleElement()
                 .asString()
-                .contains("incomplete", "no time left");
+                .contains("incomplete", "ran out of time");
     }
 
     @Test

@@ -141,10 +141,11 @@ record IcebergCatalogRoutes(TableRegistry tables, ObjectStore objects) {
                 ? objects.get(location.replaceFirst("^s3://[^/]*/", ""), 0, MAX_METADATA_BYTES + 1)
                 : localFile(Path.of(location.replaceFirst("^file:(//)?", "")));
         return file.filter(json -> json.size() <= MAX_METADATA_BYTES && !json.isEmpty() && json.at(0) == '{')
-                .orElseThrow(() -> new HttpErrorException(HttpError.unavailable("The table's metadata file is missing,"
-                        + " is no JSON, or has more than " + MAX_METADATA_BYTES
-                        + " bytes. Try again after the next run,"
-                        + " and see tidemark tables describe.")));
+                .orElseThrow(() -> new HttpErrorException(HttpError.unavailable(
+                        "The table's metadata file is missing, is not valid JSON, or is larger than "
+                                + MAX_METADATA_BYTES
+                                + " bytes. Try again after the next table update, and run tidemark tables describe"
+                                + " for details.")));
     }
 
     private static Optional<Bytes> localFile(Path path) {

@@ -27,7 +27,7 @@ record ImmediateMaintenance(MaintenanceRunner maintenance, TopicAdmin topicAdmin
                     Set.of(),
                     topicAdmin.all().stream().map(Topic::name).collect(Collectors.toSet())));
             if (!report.failed().isEmpty()) {
-                throw new IllegalStateException("Maintenance has failed: " + report.failed());
+                throw new IllegalStateException("Maintenance failed: " + report.failed());
             }
             if (report.skipped().isEmpty() && report.leftDue() == 0) {
                 return;

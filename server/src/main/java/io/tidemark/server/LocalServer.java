@@ -118,8 +118,9 @@ public final class LocalServer implements AutoCloseable {
         if (owner.isEmpty()) {
             return stores;
         }
-        String reason = "This server only reads, because its bucket belongs to " + owner.get()
-                + ". To write, start it with the right --table, or again after `tidemark adopt-bucket`.";
+        String reason = "This server is read-only, because its bucket belongs to " + owner.get()
+                + ". To enable writes, restart it with the correct --table, or restart it after `tidemark"
+                + " adopt-bucket`.";
         LOG.warn(reason);
         return ReadOnlyStores.of(stores, reason);
     }
@@ -323,7 +324,9 @@ public final class LocalServer implements AutoCloseable {
             }
             T opened = open("--kafka-port", 0, opening);
             LOG.warn(
-                    "port {} is taken, so Kafka clients get a free one: choose it with --kafka-port", USUAL_KAFKA_PORT);
+                    "port {} is in use, so the Kafka API listens on a free port instead: choose"
+                            + " one with --kafka-port",
+                    USUAL_KAFKA_PORT);
             return opened;
         }
     }
@@ -351,7 +354,7 @@ public final class LocalServer implements AutoCloseable {
         if (reason.contains("Cannot assign requested address")) {
             return "--host is not an address of this machine";
         }
-        return "port " + port + " is taken: choose another one with " + option;
+        return "port " + port + " is in use: choose another one with " + option;
     }
 
     /** Returns the certificate, users and ACLs, if the server has TLS. */

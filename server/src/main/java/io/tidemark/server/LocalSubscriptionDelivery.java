@@ -124,7 +124,8 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
             release.run();
         } catch (StoreUnavailableException | UnreadableDataException e) {
             LOG.warn(
-                    "cannot end the leases of an earlier process, so deliveries wait for them, reason={}",
+                    "cannot release the leases of an earlier process, so deliveries wait until"
+                            + " they expire, reason={}",
                     e.toString());
         }
     }

@@ -35,17 +35,18 @@ final class LocalTables implements Job, AutoCloseable {
     private final SchemaLookup schemas;
     private final StorageBackend location;
     private final Clock clock;
-    private final Counter rows = counter("tidemark_table_rows_total", "Rows that were committed to tables");
+    private final Counter rows = counter("tidemark_table_rows_total", "Rows committed to Iceberg tables");
     private final Counter rowsWithError =
-            counter("tidemark_table_rows_with_error_total", "Rows with a value that does not fit its column");
+            counter("tidemark_table_rows_with_error_total", "Rows with a value that does not match its column's type");
     private final Counter missed =
             counter("tidemark_table_missed_offsets_total", "Offsets that were deleted before they were copied");
     private final Counter failures =
-            counter("tidemark_table_failures_total", "Times that a run could not update a table");
+            counter("tidemark_table_failures_total", "Failed attempts to update an Iceberg table");
     private final Counter unfinished =
-            counter("tidemark_table_unfinished_runs_total", "Runs that left work for the next one");
+            counter("tidemark_table_unfinished_runs_total", "Table update runs that left work for the next run");
     private final Counter holds = counter(
-            "tidemark_table_holds_total", "Times that retention or compaction of a partition waited for a table");
+            "tidemark_table_holds_total",
+            "Times that retention or compaction of a partition waited for an Iceberg table");
     private final Lock running = new ReentrantLock();
     private Optional<Opened> opened = Optional.empty();
     private volatile boolean isClosed;

@@ -15,13 +15,13 @@ final class MemoryMetrics {
                 registry,
                 budgets,
                 "tidemark_memory_used_bytes",
-                "Bytes that a queue or pool holds",
+                "Bytes in use in an internal queue or memory pool",
                 MemoryBudget::usedBytes);
         register(
                 registry,
                 budgets,
                 "tidemark_memory_limit_bytes",
-                "Bytes at which a queue or pool is full",
+                "Size limit of an internal queue or memory pool, in bytes",
                 MemoryBudget::limitBytes);
     }
 

@@ -27,10 +27,11 @@ final class QueueEventMetrics implements QueueEvent.Listener {
         acknowledged = counter("tidemark_queue_acknowledgements_total", "Records that workers have acknowledged")
                 .labelNames("group", "topic", "type")
                 .register(registry);
-        expired = counter(
-                        "tidemark_queue_expired_locks_total", "Records whose lock has ended without an acknowledgement")
+        expired = counter("tidemark_queue_expired_locks_total", "Records whose lock expired without an acknowledgement")
                 .register(registry);
-        skipped = counter("tidemark_queue_skipped_offsets_total", "Offsets that were deleted before they were finished")
+        skipped = counter(
+                        "tidemark_queue_skipped_offsets_total",
+                        "Offsets that were deleted before the queue finished processing them")
                 .register(registry);
         deadLetters = counter("tidemark_queue_dead_letters_total", "Records that became dead letters")
                 .register(registry);

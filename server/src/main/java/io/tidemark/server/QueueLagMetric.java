@@ -31,7 +31,7 @@ final class QueueLagMetric implements AutoCloseable {
     QueueLagMetric(QueueAdmin queues, ServerEnvironment environment, PrometheusRegistry registry) {
         this.queues = queues;
         this.timer = environment.newScheduler("queue-lag", 1);
-        register(registry, "tidemark_queue_lag", "Offsets that a queue has not finished", () -> lags);
+        register(registry, "tidemark_queue_lag", "Offsets that a queue has not finished processing", () -> lags);
         register(registry, "tidemark_queue_lag_seconds", "Age of a queue's oldest unfinished record", () -> seconds);
         timer.repeat(INTERVAL, this::measure);
     }

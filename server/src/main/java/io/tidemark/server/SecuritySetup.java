@@ -24,9 +24,10 @@ final class SecuritySetup {
                 return Optional.of(Security.start(options.security().get(), store, environment));
             }
             if (!options.isForThisMachineOnly() && !options.isOpenToAll()) {
-                throw new StartupException("without logins, everybody who can reach "
-                        + options.access().host() + " could read and delete all records. Add --tls-cert and --tls-key,"
-                        + " which turn on logins (see docs/security.md), or --no-logins if that is what you want");
+                throw new StartupException("without authentication, anyone who can reach "
+                        + options.access().host()
+                        + " could read and delete all records. Add --tls-cert and --tls-key, which enable"
+                        + " authentication (see docs/security.md), or add --no-logins to allow unauthenticated access");
             }
             return Optional.empty();
         } catch (SecurityOptionException e) {

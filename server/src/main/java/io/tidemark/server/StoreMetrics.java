@@ -52,20 +52,21 @@ final class StoreMetrics implements AutoCloseable {
         timer.repeat(SAMPLE_INTERVAL, this::sample);
         CounterWithCallback.builder()
                 .name("tidemark_store_requests_total")
-                .help("Requests to the table (item) and to the bucket (object). A delete of objects counts each object")
+                .help("Requests to the DynamoDB table (item) and to the S3 bucket (object)."
+                        + " A bulk delete counts once for each object")
                 .labelNames("kind")
                 .callback(this::reportRequests)
                 .register(registry);
         CounterWithCallback.builder()
                 .name("tidemark_store_units_total")
-                .help("Read and write units of DynamoDB, computed from the sizes of the items")
+                .help("DynamoDB read and write units, computed from item sizes")
                 .labelNames("kind")
                 .callback(this::reportUnits)
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("tidemark_store_cost_dollars_per_month")
-                .help("What a month of this server's store requests costs at the rate of the last minute, at list"
-                        + " prices of AWS")
+                .help("Projected monthly cost of this server's store requests, based on the last minute"
+                        + " and on AWS list prices")
                 .callback(gauge -> gauge.call(dollarsPerMonth()))
                 .register(registry);
     }

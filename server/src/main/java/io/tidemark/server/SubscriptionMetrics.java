@@ -15,10 +15,11 @@ import java.util.Map;
 final class SubscriptionMetrics {
     private final Gauge lag = Gauge.builder()
             .name("tidemark_subscription_lag_seconds")
-            .help("The highest lag of a subscription that is not paused; NaN if it could not be measured")
+            .help("The highest lag among subscriptions that are not paused; NaN if it could not be measured")
             .build();
     private final Counter failedCalls = counter(
-            "tidemark_subscription_failed_calls_total", "Calls of subscribers that failed or found no function");
+            "tidemark_subscription_failed_calls_total",
+            "Subscriber invocations that failed, or whose function was not found");
     private final Counter deadLetters =
             counter("tidemark_subscription_dead_letters_total", "Records that became dead letters");
     private final Counter skipped =

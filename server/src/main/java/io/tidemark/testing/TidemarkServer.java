@@ -93,7 +93,7 @@ public final class TidemarkServer implements AutoCloseable {
             running = Optional.of(listen(
                     stores, url.getPort(), URI.create("//" + bootstrapServers).getPort()));
         } catch (StartupException e) {
-            throw new IllegalStateException("Tidemark cannot start again: " + e.getMessage(), e);
+            throw new IllegalStateException("Tidemark cannot restart: " + e.getMessage(), e);
         }
     }
 

@@ -112,7 +112,8 @@ final class SecuritySetupTest {
 
             ServerOptions elsewhere = options.withAdvertised(InetSocketAddress.createUnresolved("example.com", 9092));
             assertThatThrownBy(() -> SecuritySetup.brokerSettings(elsewhere, Optional.of(security)))
-                    .hasMessageContainingAll("sent to example.com", "certificate for localhost", "--advertise");
+                    .hasMessageContainingAll(
+                            "Kafka clients is example.com", "certificate for localhost", "--advertise");
         }
     }
 

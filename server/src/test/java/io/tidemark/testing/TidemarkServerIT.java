@@ -173,7 +173,7 @@ class TidemarkServerIT {
             send(server, "apples");
             server.stop();
             try (ServerSocket other = new ServerSocket(server.url().getPort(), 1, InetAddress.getLoopbackAddress())) {
-                assertThatThrownBy(server::restart).hasMessageContaining("port " + other.getLocalPort() + " is taken");
+                assertThatThrownBy(server::restart).hasMessageContaining("port " + other.getLocalPort() + " is in use");
             }
             server.restart();
             assertThat(read(server)).contains("apples");

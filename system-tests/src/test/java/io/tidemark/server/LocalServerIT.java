@@ -154,7 +154,7 @@ class LocalServerIT {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = "" + taken.getLocalPort();
 
-            assertStartFails("port " + port + " is taken", "--port", port, "--in-memory");
+            assertStartFails("port " + port + " is in use", "--port", port, "--in-memory");
         }
     }
 
@@ -171,15 +171,15 @@ class LocalServerIT {
                 String address = server.line().orElseThrow().replaceFirst(".* clients, at (\\S+) .*", "$1");
 
                 assertThat(address).startsWith("127.0.0.1:").doesNotEndWith(":9092");
-                assertThat(server.errors()).hasLineCount(1).contains("WARNING", "port 9092 is taken", "--kafka-port");
+                assertThat(server.errors()).hasLineCount(1).contains("WARNING", "port 9092 is in use", "--kafka-port");
                 try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
                     assertThat(admin.describeCluster().nodes().get())
                             .extracting(node -> node.host() + ":" + node.port())
                             .containsExactly(address);
                 }
             }
-            assertStartFails("port 9092 is taken", "--port", "0", "--in-memory", "--kafka-port", "9092");
-            assertStartFails("port 9092 is taken", "--port", "0", "--in-memory", "--advertise", "localhost:9092");
+            assertStartFails("port 9092 is in use", "--port", "0", "--in-memory", "--kafka-port", "9092");
+            assertStartFails("port 9092 is in use", "--port", "0", "--in-memory", "--advertise", "localhost:9092");
         }
     }
 
@@ -203,7 +203,7 @@ class LocalServerIT {
         assertThat(LocalServer.portProblem("--port", 80, new BindException("Permission denied")))
                 .isEqualTo("port 80 needs root permissions: choose 1024 or higher with --port");
         assertThat(LocalServer.portProblem("--kafka-port", 80, new BindException("Address already in use")))
-                .isEqualTo("port 80 is taken: choose another one with --kafka-port");
+                .isEqualTo("port 80 is in use: choose another one with --kafka-port");
     }
 
     @Test
@@ -282,7 +282,7 @@ class LocalServerIT {
                     ServerProcess.start("--port=" + url.getPort(), "--in-memory", "--log-format=json")) {
                 assertThat(second.status()).isEqualTo(1);
                 assertThat(json.readTree(second.errors()).get("message").asText())
-                        .startsWith("cannot start: port " + url.getPort() + " is taken");
+                        .startsWith("cannot start: port " + url.getPort() + " is in use");
             }
         }
     }

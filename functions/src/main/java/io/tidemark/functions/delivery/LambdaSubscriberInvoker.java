@@ -129,7 +129,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
             return hasCause(e, LambdaSubscriberInvoker::isReadTimeout)
                     ? new Answer.Failed(
                             Optional.empty(),
-                            "no answer within " + CALL_LIMIT.toMinutes() + " minutes, the longest time allowed")
+                            "no response within " + CALL_LIMIT.toMinutes() + " minutes, the longest time allowed")
                     : new Answer.Unavailable("the connection to Lambda failed: " + e.getMessage(), true);
         }
     }

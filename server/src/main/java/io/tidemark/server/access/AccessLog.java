@@ -35,8 +35,8 @@ public final class AccessLog {
     }
 
     AccessLog(InstantSource clock) {
-        this.failedLogins = new Events("tidemark_failed_logins_total", "Logins that were refused", clock);
-        this.denials = new Events("tidemark_denied_requests_total", "Operations that the ACLs did not allow", clock);
+        this.failedLogins = new Events("tidemark_failed_logins_total", "Failed authentication attempts", clock);
+        this.denials = new Events("tidemark_denied_requests_total", "Operations denied by ACLs", clock);
     }
 
     /**
@@ -94,7 +94,7 @@ public final class AccessLog {
                 leftOut++;
                 return;
             }
-            LOG.warn("{}{}", line.get(), leftOut == 0 ? "" : " (" + leftOut + " such lines were left out before)");
+            LOG.warn("{}{}", line.get(), leftOut == 0 ? "" : " (" + leftOut + " similar lines were suppressed)");
             leftOut = 0;
         }
     }

@@ -141,7 +141,7 @@ public final class AccessRules {
             }
         } catch (RuntimeException e) {
             if (isOlderThan(EXPIRE_AFTER) && !contents.equals(NOTHING)) {
-                LOG.error("this server refuses all requests until it can read the users and ACLs again", e);
+                LOG.error("this server rejects all requests until it can read the users and ACLs again", e);
                 use(NOTHING);
             }
             throw e;

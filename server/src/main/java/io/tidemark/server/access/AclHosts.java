@@ -22,7 +22,8 @@ public final class AclHosts {
                             + spelled(host)
                                     .filter(AclHosts::canMatch)
                                     .map(right -> "Write it as " + right)
-                                    .orElse("Give one IP address, or * for all. Names and ranges are not possible"));
+                                    .orElse("Specify one IP address, or * for all hosts."
+                                            + " Host names and address ranges are not supported"));
         }
     }
 

@@ -63,8 +63,8 @@ public final class CertificateFiles {
         nextWarning = now.plus(WARNING_INTERVAL);
         // An alarm of the Terraform module counts the messages with this beginning.
         HEALTH.warn(
-                "renew the certificate: {} valid until {}, and after that clients cannot connect",
-                end.equals(current.expiry()) ? "it is" : "that of an issuer in its file is",
+                "renew the certificate: {} valid until {}, after which clients cannot connect",
+                end.equals(current.expiry()) ? "it is" : "an issuer certificate in its file is",
                 end);
     }
 
@@ -93,8 +93,9 @@ public final class CertificateFiles {
     private void checkHosts(Certificate next) throws SecurityOptionException {
         for (String host : neededHosts) {
             if (!next.isFor(host)) {
-                throw new SecurityOptionException("Kafka clients are sent to " + host + ", but --tls-cert is now a "
-                        + next + ". Use a certificate that also names " + host + ", or restart with another address");
+                throw new SecurityOptionException("the advertised host for Kafka clients is " + host
+                        + ", but --tls-cert is now a " + next + ". Use a certificate that also covers " + host
+                        + ", or restart with a different address");
             }
         }
     }

@@ -47,12 +47,13 @@ record CertificateReader(Path certificateFile, Path keyFile) {
             throw wrongCertificate("has a key that is too small for TLS. Use RSA with at least 2048 bits, or EC");
         }
         if (!isForServers(own)) {
-            throw wrongCertificate("is not for servers. Get a certificate whose extended key usage has serverAuth");
+            throw wrongCertificate(
+                    "is not a server certificate. Get a certificate whose extended key usage includes serverAuth");
         }
         if (!isPair(certificate.key(), own)) {
-            throw new SecurityOptionException(
-                    "--tls-key " + keyFile + " is not the key of the first certificate in " + certificateFile
-                            + ". Use the key that the certificate was made for, and put the server's own certificate first");
+            throw new SecurityOptionException("--tls-key " + keyFile + " is not the key of the first certificate in "
+                    + certificateFile + ". Use the key that the certificate was issued for, and put the server's own"
+                    + " certificate first");
         }
         if (now.isAfter(own.getNotAfter().toInstant())) {
             throw wrongCertificate("expired at " + own.getNotAfter().toInstant() + ". Renew it");
@@ -80,7 +81,7 @@ record CertificateReader(Path certificateFile, Path keyFile) {
             throw new SecurityOptionException(option + " " + file + " does not exist", e);
         } catch (AccessDeniedException e) {
             throw new SecurityOptionException(
-                    option + " " + file + " cannot be read. Let the server's user read it", e);
+                    option + " " + file + " cannot be read. Give the server's user read permission", e);
         } catch (IOException e) {
             throw new SecurityOptionException(option + " " + file + " cannot be read: " + e.getMessage(), e);
         }
@@ -96,8 +97,9 @@ record CertificateReader(Path certificateFile, Path keyFile) {
         } catch (Exception e) {
             throw new SecurityOptionException(
                     "--tls-cert " + certificateFile + " and --tls-key " + keyFile + " cannot be used: " + e.getMessage()
-                            + ". Both must be PEM in UTF-8, with RSA or EC. Put the server's own certificate first, and"
-                            + " each issuer after it. `openssl pkey` removes the passphrase of a key",
+                            + ". Both must be PEM files in UTF-8, and the key must be RSA or EC."
+                            + " Put the server's own certificate first, and each issuer after it."
+                            + " To remove a key's passphrase, use `openssl pkey`",
                     e);
         }
     }

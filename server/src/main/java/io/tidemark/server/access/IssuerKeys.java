@@ -65,7 +65,7 @@ final class IssuerKeys {
         try {
             keys = Optional.of(new JsonWebKeySet(isFile() ? readFile() : download()).getJsonWebKeys());
             if (!lastProblem.isEmpty()) {
-                LOG.warn("--oidc-jwks {} gives keys now", source);
+                LOG.warn("--oidc-jwks {} now returns keys", source);
             }
             lastProblem = "";
         } catch (IOException | JoseException | RuntimeException e) {
@@ -76,11 +76,12 @@ final class IssuerKeys {
     private void report(String problem) {
         if (!problem.equals(lastProblem)) {
             LOG.warn(
-                    "--oidc-jwks {} gives no keys ({}). The server tries again, and until then {}. The option must name"
-                            + " the issuer's JWKS: the jwks_uri in its /.well-known/openid-configuration",
+                    "--oidc-jwks {} returned no keys ({}). The server will retry, and until then"
+                            + " {}. The option must point to the issuer's JWKS, which is the jwks_uri in its"
+                            + " /.well-known/openid-configuration",
                     source,
                     problem,
-                    keys.isPresent() ? "uses the last keys" : "accepts no tokens");
+                    keys.isPresent() ? "uses the last known keys" : "accepts no tokens");
         }
         lastProblem = problem;
     }

@@ -73,8 +73,9 @@ public final class Security implements AutoCloseable {
         Security security = new Security(options, store, environment);
         if (security.rules.users().isEmpty()
                 && security.rules.acls(AclBindingFilter.ANY).isEmpty()) {
-            LOG.warn("there are no users, so nobody can use this server. Make the first one with"
-                    + " `tidemark users add NAME --admin`, or start with TIDEMARK_ADMIN_PASSWORD");
+            LOG.warn("there are no users, so nobody can use this server."
+                    + " Create the first user with `tidemark users add NAME --admin`, or start with"
+                    + " TIDEMARK_ADMIN_PASSWORD");
         }
         security.timer.repeat(RULES_REFRESH, security.rules::refresh);
         security.timer.repeat(CERTIFICATE_REFRESH, security.certificate::refresh);
@@ -132,9 +133,10 @@ public final class Security implements AutoCloseable {
         String host = hosts.stream()
                 .filter(current::isFor)
                 .findFirst()
-                .orElseThrow(() -> new SecurityOptionException("Kafka clients are sent to " + hosts.get(0)
-                        + ", but --tls-cert is a " + current + ". Give --advertise HOST:PORT with one of its names,"
-                        + " or use a certificate that also names " + hosts.get(0)));
+                .orElseThrow(() -> new SecurityOptionException(
+                        "the advertised host for Kafka clients is " + hosts.get(0) + ", but --tls-cert is a " + current
+                                + ". Set --advertise HOST:PORT to one of the certificate's names, or use a"
+                                + " certificate that also covers " + hosts.get(0)));
         certificate.needHost(host);
         return host;
     }
@@ -143,7 +145,7 @@ public final class Security implements AutoCloseable {
         log.addMetricsTo(registry);
         GaugeWithCallback.builder()
                 .name("tidemark_certificate_expiry_timestamp_seconds")
-                .help("When the server's certificate expires, in seconds since 1970")
+                .help("Expiry time of the server's certificate, in seconds since the Unix epoch")
                 .callback(gauge ->
                         gauge.call((double) certificate.current().expiry().getEpochSecond()))
                 .register(registry);

@@ -101,7 +101,7 @@ public final class TokenValidator {
     /** As in API Gateway, {@code client_id} counts only if there is no {@code aud}. Cognito's access tokens have none. */
     private void checkAudience(JwtClaims claims) throws LoginRefusedException, MalformedClaimException {
         if (!claims.hasAudience() && !claims.hasClaim("client_id")) {
-            throw new LoginRefusedException("the token lacks both of the claims aud and client_id");
+            throw new LoginRefusedException("the token is missing both the aud claim and the client_id claim");
         }
         boolean isForUs = claims.hasAudience()
                 ? claims.getAudience().contains(issuer.audience())
@@ -116,8 +116,8 @@ public final class TokenValidator {
             // Kafka trims a subject. Users may choose other claims themselves, and " ann" must not become "ann".
             return issuer.userClaim().equals(SecurityOptions.Issuer.USUAL_USER_CLAIM) ? name.trim() : name;
         }
-        throw new LoginRefusedException(
-                "the token is not for a user: its claim " + issuer.userClaim() + " has no text");
+        throw new LoginRefusedException("the token does not identify a user: its " + issuer.userClaim()
+                + " claim is missing, empty or not a string");
     }
 
     private static String reason(InvalidJwtException invalid) {
@@ -131,7 +131,7 @@ public final class TokenValidator {
             return "the token is not valid yet; check the clocks";
         }
         if (MISSING_CLAIM.stream().anyMatch(invalid::hasErrorCode)) {
-            return "the token lacks one of the claims iss, iat and exp";
+            return "the token is missing one of the claims iss, iat and exp";
         }
         return "the token is not signed with a known key of the issuer";
     }

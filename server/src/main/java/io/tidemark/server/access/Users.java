@@ -106,7 +106,8 @@ public final class Users {
         if (failures.count(client) >= MAX_FAILURES_PER_USER
                 || failures.count(client.address()) >= MAX_FAILURES_PER_ADDRESS) {
             throw new LoginNotCheckedException(
-                    "the password was not checked, because this address has sent too many wrong ones in this second");
+                    "the password was not checked, because this address has sent too many wrong"
+                            + " passwords in the last second");
         }
         if (credential.isEmpty() || !Scram.matches(credential.get(), password)) {
             failures.add(client);

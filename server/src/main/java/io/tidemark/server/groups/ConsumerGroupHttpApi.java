@@ -103,7 +103,7 @@ public final class ConsumerGroupHttpApi {
                         error(Optional.ofNullable(e.getCause()).orElse(e)));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new HttpErrorException(HttpError.unavailable("The server stops."));
+                throw new HttpErrorException(HttpError.unavailable("The server is stopping."));
             }
         };
     }
@@ -155,15 +155,16 @@ public final class ConsumerGroupHttpApi {
     private static void checkLength(int entries) {
         if (entries > MAX_ENTRIES) {
             throw new HttpErrorException(HttpError.unavailable("The list has " + entries
-                    + " entries, but this server has memory for " + MAX_ENTRIES + ". Use a Kafka client."));
+                    + " entries, but this server has memory for only " + MAX_ENTRIES + ". Use a Kafka client."));
         }
     }
 
     private ApiReply delete(ApiRequest request) throws ExecutionException, InterruptedException {
         if (groups.isShareGroup(id(request))) {
             // Kafka's request deletes a group of any type, and so would delete the queues.
-            throw new HttpErrorException(
-                    new HttpError(40400, "This is no consumer group. It has queues, which have their own routes."));
+            throw new HttpErrorException(new HttpError(
+                    40400,
+                    "This is a share group, not a consumer group." + " Use the queue routes to manage its queues."));
         }
         admin.deleteConsumerGroups(List.of(id(request))).all().get();
         return ApiReply.noContent();
@@ -293,7 +294,7 @@ public final class ConsumerGroupHttpApi {
                 .findFirst()
                 .map(lag -> lag(group, lag, ConsumerGroupStateReader.readers(group)))
                 .orElseThrow(() -> new HttpErrorException(
-                        new HttpError(40400, "The group has committed no offset for this partition.")));
+                        new HttpError(40400, "The group has no committed offset for this partition.")));
     }
 
     private ObjectNode lag(ConsumerGroupDescription group, Lag lag, Map<TopicPartition, MemberDescription> readers) {
@@ -349,7 +350,7 @@ public final class ConsumerGroupHttpApi {
             return new HttpError(40400, message);
         }
         if (failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException) {
-            return new HttpError(40900, "The group has members. Stop them first, and then try again.");
+            return new HttpError(40900, "The group has active members. Stop them first, and then try again.");
         }
         return failure instanceof RetriableException ? HttpError.unavailable(message) : new HttpError(50000, message);
     }

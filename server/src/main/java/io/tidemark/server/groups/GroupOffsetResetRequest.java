@@ -63,7 +63,7 @@ record GroupOffsetResetRequest(
                 : timestamp.isEmpty() && offset.isEmpty() && partition.isEmpty();
         if (!isClear) {
             throw new HttpErrorException(
-                    new HttpError(40000, "Give either timestamp, or both partition_id and offset, or partitions."));
+                    new HttpError(40000, "Specify either timestamp, or both partition_id and offset, or partitions."));
         }
         offset.ifPresent(next -> offsets.put(partition.orElseThrow(), next));
         return new GroupOffsetResetRequest(
@@ -81,7 +81,7 @@ record GroupOffsetResetRequest(
                     JsonFieldReader.of("partitions[" + offsets.size() + "]", node, List.of("partition_id", "offset"));
             long offset = entry.required("offset", entry.number("offset", 0, Long.MAX_VALUE));
             if (offsets.put(entry.required("partition_id", partitionId(entry)), offset) != null) {
-                throw entry.invalid("partition_id", "a partition that the list has only once");
+                throw entry.invalid("partition_id", "a partition that appears only once in the list");
             }
         }
         return offsets;

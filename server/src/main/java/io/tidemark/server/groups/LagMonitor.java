@@ -53,7 +53,7 @@ public final class LagMonitor implements Runnable {
         this.clock = clock;
         GaugeWithCallback.builder()
                 .name("tidemark_consumer_group_lag")
-                .help("Records that a group has not read")
+                .help("Records that a consumer group has not read yet")
                 .labelNames("group", "topic", "partition")
                 .callback(gauge -> measured.forEach(lag -> gauge.call(
                         (double) lag.records(),

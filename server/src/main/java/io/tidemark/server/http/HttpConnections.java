@@ -146,7 +146,7 @@ final class HttpConnections {
 
         private void closeIfStranger() {
             if (strangers.contains(this)) {
-                close("nobody has logged in");
+                close("the client did not authenticate in time");
             }
         }
 

@@ -547,7 +547,7 @@ final class HttpExchange {
         try {
             context.runOnContext(ready -> task.run());
         } catch (RejectedExecutionException e) {
-            LOG.debug("the server has stopped before the answer was ready", e);
+            LOG.debug("the server stopped before the response was ready", e);
         }
     }
 }

@@ -33,7 +33,8 @@ final class HttpLogins implements AutoCloseable {
     private static final Map<String, String> ASK_FOR_TOKEN =
             Map.of("www-authenticate", "Bearer realm=\"Tidemark\", error=\"invalid_token\"");
 
-    static final HttpError LOGIN_ENDED = unauthorized("The login has ended. Log in again.", ASK_FOR_PASSWORD);
+    static final HttpError LOGIN_ENDED =
+            unauthorized("The credentials are no longer valid. Log in again.", ASK_FOR_PASSWORD);
 
     /** Each waiting check holds a header of up to 10 KB. */
     private static final int MAX_WAITING_CHECKS = 256;
@@ -67,7 +68,8 @@ final class HttpLogins implements AutoCloseable {
         if (authorization.isEmpty()) {
             // This is no failed login: browsers and many libraries wait for this answer before they send a password.
             return failed(unauthorized(
-                    "This server needs a login. Send a user and a password (Basic), or a token (Bearer).",
+                    "This server requires authentication. Send a user name and password (Basic),"
+                            + " or a token (Bearer).",
                     ASK_FOR_PASSWORD));
         }
         String[] words = authorization.get().strip().split(" +", 2);
@@ -77,13 +79,13 @@ final class HttpLogins implements AutoCloseable {
         if (words.length == 2 && words[0].equalsIgnoreCase("Bearer")) {
             return checkToken(words[1], from);
         }
-        return failed(refuse("the header Authorization is neither Basic nor Bearer", from, ASK_FOR_PASSWORD));
+        return failed(refuse("the Authorization header is neither Basic nor Bearer", from, ASK_FOR_PASSWORD));
     }
 
     private CompletableFuture<Login> checkPassword(String base64, InetAddress from) {
         String[] pair = decode(base64).split(":", 2);
         if (pair.length < 2) {
-            return failed(refuse("Basic needs USER:PASSWORD in base64", from, ASK_FOR_PASSWORD));
+            return failed(refuse("Basic authentication requires USER:PASSWORD in base64", from, ASK_FOR_PASSWORD));
         }
         return knownOrElse(security.users().remembered(pair[0], pair[1], from), () -> {
             try {
@@ -109,8 +111,10 @@ final class HttpLogins implements AutoCloseable {
     private CompletableFuture<Login> checkToken(String token, InetAddress from) {
         Optional<TokenValidator> validator = security.tokens();
         if (validator.isEmpty()) {
-            return failed(
-                    refuse("the server takes no tokens, because it has no --oidc-issuer", from, ASK_FOR_PASSWORD));
+            return failed(refuse(
+                    "the server does not accept tokens, because it was started without --oidc-issuer",
+                    from,
+                    ASK_FOR_PASSWORD));
         }
         String hash = hash(token);
         return knownOrElse(tokens.get(hash).filter(Login::isValid), () -> {
@@ -136,7 +140,8 @@ final class HttpLogins implements AutoCloseable {
             return known.map(CompletableFuture::completedFuture)
                     .orElseGet(() -> CompletableFuture.supplyAsync(slowCheck, checks));
         } catch (RejectedExecutionException e) {
-            return failed(HttpError.unavailable("The server is busy with other logins. Send the request again."));
+            return failed(
+                    HttpError.unavailable("The server is busy authenticating other clients. Send the request again."));
         }
     }
 
@@ -155,7 +160,7 @@ final class HttpLogins implements AutoCloseable {
     }
 
     private static HttpError loginFailed(String reason, Map<String, String> challenge) {
-        return unauthorized("The login failed: " + reason + ".", challenge);
+        return unauthorized("Authentication failed: " + reason + ".", challenge);
     }
 
     private static HttpError unauthorized(String message, Map<String, String> challenge) {

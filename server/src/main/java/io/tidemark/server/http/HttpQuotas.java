@@ -75,8 +75,8 @@ record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
         if (waitMs > 0) {
             throw new HttpErrorException(new HttpError(
                     42901,
-                    "Your requests have exceeded the quota " + quota + ", and must wait for " + (waitMs + 999L) / 1_000
-                            + " s. This attempt has changed nothing.",
+                    "Your requests have exceeded the " + quota + " quota. Retry in " + (waitMs + 999L) / 1_000
+                            + " s. This request had no effect.",
                     Optional.empty(),
                     Map.of("retry-after", Integer.toString((Math.min(waitMs, MAX_PAUSE_MS) + 999) / 1_000))));
         }

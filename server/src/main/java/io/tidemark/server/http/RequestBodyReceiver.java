@@ -11,8 +11,8 @@ import java.util.concurrent.Executor;
 
 /** Receives the body of one request, within the limits for memory. Runs on the event loop of the connection. */
 final class RequestBodyReceiver {
-    static final HttpError NO_MEMORY =
-            HttpError.unavailable("The server is busy: it has no memory for this request now. Send it again.");
+    static final HttpError NO_MEMORY = HttpError.unavailable(
+            "The server is busy: it does not have enough memory for this request right now. Send it again.");
 
     static final int SMALL_BODY_BYTES = 64 * 1024;
 

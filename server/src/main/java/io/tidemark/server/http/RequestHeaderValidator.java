@@ -34,7 +34,7 @@ final class RequestHeaderValidator {
      */
     static Optional<HttpError> rejection(HttpServerRequest request, HttpAccessSettings access, boolean needsTls) {
         if (needsTls && !request.isSSL()) {
-            return rejection(400, "This port speaks only TLS. Begin the URL with https://");
+            return rejection(400, "This port requires TLS. Use a URL that starts with https://");
         }
         if (request.version() == HttpVersion.HTTP_2) {
             return rejection(400, "The request line does not end with HTTP/1.1 or HTTP/1.0");
@@ -55,7 +55,7 @@ final class RequestHeaderValidator {
                             + " names with --allow-host");
         }
         if (isChangeByOtherSite(request, access)) {
-            return rejection(403, "Web pages of other sites must not change data. Allow them with --allow-origin");
+            return rejection(403, "Cross-origin requests must not change data. Allow an origin with --allow-origin");
         }
         if (hasUnsupportedEncoding(request)) {
             return rejection(501, "Unsupported Transfer-Encoding: only chunked is supported");

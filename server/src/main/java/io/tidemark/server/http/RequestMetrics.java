@@ -28,7 +28,7 @@ final class RequestMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Histogram requests = Histogram.builder()
             .name("tidemark_http_request_duration_seconds")
-            .help("Time from the first byte of a request to its answer")
+            .help("Time from the first byte of a request to its response")
             .labelNames("operation", "status")
             .classicOnly()
             .register(registry);
@@ -38,7 +38,7 @@ final class RequestMetrics {
         registry.register((MultiCollector) OF_JVM::scrape);
         Info.builder()
                 .name("tidemark_build_info")
-                .help("The release that runs")
+                .help("The running Tidemark version")
                 .labelNames("version")
                 .register(registry)
                 .addLabelValues(Release.VERSION);

@@ -370,20 +370,20 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         quotas.addMetricsTo(registry);
         GaugeWithCallback.builder()
                 .name("tidemark_commit_interval_stretch_ratio")
-                .help("How many times longer than its setting the commit interval is, because the stores throttle"
+                .help("Factor by which the commit interval is extended because the stores are throttling"
                         + " appends. From 1 to 8")
                 .callback(gauge -> gauge.call(writer.stretch()))
                 .register(registry);
         CounterWithCallback.builder()
                 .name("tidemark_produce_prompt_requests_total")
-                .help("Produce requests that did not wait for the commit interval, because their client waits for each"
-                        + " answer. Each costs a write of its own")
+                .help("Produce requests that did not wait for the commit interval, because their client"
+                        + " waits for each response. Each costs a separate write")
                 .callback(counter -> counter.call((double) promptRequests()))
                 .register(registry);
         CounterWithCallback.builder()
                 .name("tidemark_produce_early_requests_total")
-                .help("Produce requests that did not wait for the whole commit interval, because that would slow their"
-                        + " client. They cause more writes")
+                .help("Produce requests that did not wait for the whole commit interval, because that"
+                        + " would slow down their client. They cause additional writes")
                 .labelNames("cause")
                 .callback(counter -> {
                     for (EarlyFlushCause cause : EarlyFlushCause.values()) {

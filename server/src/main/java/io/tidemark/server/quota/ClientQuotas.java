@@ -96,7 +96,7 @@ public final class ClientQuotas {
         try {
             load();
         } catch (RuntimeException e) {
-            LOG.warn("cannot read the quotas, so the known ones stay in force: {}", e.getMessage());
+            LOG.warn("cannot read the quotas, so the last known quotas still apply: {}", e.getMessage());
         } finally {
             checkedNanos = environment.nanoTime();
             isRefreshing.set(false);
@@ -144,7 +144,7 @@ public final class ClientQuotas {
     public void addMetricsTo(PrometheusRegistry registry) {
         CounterWithCallback.builder()
                 .name("tidemark_throttled_seconds_total")
-                .help("How long a quota has throttled the clients that share it")
+                .help("Time for which a quota has throttled the clients that share it")
                 .labelNames("quota", "user", "client_id")
                 // Long names can be equal after they were shortened.
                 .callback(counter -> throttled()

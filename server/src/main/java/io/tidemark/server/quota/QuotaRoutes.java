@@ -80,8 +80,9 @@ public final class QuotaRoutes {
                 .filter(json::has)
                 .forEach(name -> rates.put(name, body.number(name, 1, Long.MAX_VALUE)));
         if (entity.isEmpty() || rates.isEmpty()) {
-            throw HttpErrorException.badRequest("The body needs user_name or client_id, and producer_byte_rate or"
-                    + " consumer_byte_rate. An empty name means the default, and the rate null removes a quota.");
+            throw HttpErrorException.badRequest(
+                    "The body needs user_name or client_id, and producer_byte_rate or consumer_byte_rate."
+                            + " An empty name means the default, and a null rate removes a quota.");
         }
         Alteration alteration = new Alteration(entity, rates);
         request.describeChange(ClientQuotas.describe(alteration));

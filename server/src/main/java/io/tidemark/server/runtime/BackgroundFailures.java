@@ -42,7 +42,7 @@ public final class BackgroundFailures {
                     task.run();
                 } catch (RuntimeException | Error e) {
                     if (isStopped.getAsBoolean()) {
-                        LOG.debug("the stop has ended a background task, task={}", name, e);
+                        LOG.debug("a background task was interrupted by shutdown, task={}", name, e);
                     } else if (isNews(e)) {
                         report(name, e);
                     } else {
@@ -68,7 +68,7 @@ public final class BackgroundFailures {
         if (failure instanceof StoreUnavailableException) {
             LOG.warn("a background task cannot use the store, task={} reason={}", name, failure.toString());
         } else {
-            LOG.error("a background task has failed, task={}", name, failure);
+            LOG.error("a background task failed, task={}", name, failure);
         }
         count.incrementAndGet();
     }
@@ -80,7 +80,7 @@ public final class BackgroundFailures {
     public void addMetricsTo(PrometheusRegistry registry) {
         CounterWithCallback.builder()
                 .name("tidemark_background_failures_total")
-                .help("Runs of background tasks that have failed. The log names the task")
+                .help("Failed runs of background tasks. The log identifies the task")
                 .callback(counter -> counter.call((double) count()))
                 .register(registry);
     }

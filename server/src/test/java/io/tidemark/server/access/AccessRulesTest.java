@@ -161,8 +161,8 @@ final class AccessRulesTest {
                     .hasSize(AccessLog.MAX_LINES_PER_SECOND + 1)
                     .startsWith(
                             "WARNING denied READ on TOPIC \"two\\nlines\" to \"app\" from 127.0.0.1 on the http port")
-                    .endsWith("WARNING denied WRITE on TOPIC \"orders\" to \"app\" from 127.0.0.1 on the http port"
-                            + " (90 such lines were left out before)");
+                    .endsWith("WARNING denied WRITE on TOPIC \"orders\" to \"app\" from 127.0.0.1 on the"
+                            + " http port (90 similar lines were suppressed)");
         }
         CounterSnapshot denials = (CounterSnapshot)
                 registry.scrape(name -> name.startsWith("tidemark_denied")).get(0);

@@ -79,19 +79,19 @@ final class CertificateFilesTest {
         "server.csr, server.key, Missing -----BEGIN CERTIFICATE-----",
         "server.der, server.key, must be PEM",
         "cut.pem, server.key, Missing -----END CERTIFICATE",
-        "ed.pem, ed.key, with RSA or EC",
+        "ed.pem, ed.key, must be RSA or EC",
         "small.pem, small.key, at least 2048 bits",
         "client.pem, rsa.key, serverAuth",
         "server.pem, server.pem, Missing -----BEGIN PRIVATE KEY",
         "other.pem, old.key, is not the key of the first certificate",
         "rsa.pem, old.key, algorithm does not match",
         "rsa.pem, damaged.key, cannot be used",
-        "server.pem, locked.key, removes the passphrase",
+        "server.pem, locked.key, use `openssl pkey`",
         "server.pem, other.key, is not the key of the first certificate",
         "server.pem, rsa.key, algorithm does not match",
         "reversed.pem, server.key, own certificate first",
         "no-chain.pem, server.key, chain is not valid",
-        "utf16.pem, utf16.pem, must be PEM in UTF-8"
+        "utf16.pem, utf16.pem, must be PEM files in UTF-8"
     })
     void wrongFileIsRefusedWithWhatToDo(String certificate, String key, String message) {
         assertThatThrownBy(() -> read(reader(certificate, key), Instant.now()))
@@ -197,7 +197,7 @@ final class CertificateFilesTest {
             clock.advance(Duration.ofDays(1));
             files.refresh();
 
-            assertThat(log.take()).singleElement().asString().contains("that of an issuer");
+            assertThat(log.take()).singleElement().asString().contains("an issuer certificate");
         }
     }
 

@@ -60,10 +60,11 @@ final class TokenValidatorTest {
         assertRefused(tokens, issuer.unsigned("app"), "signed");
         assertRefused(tokens, new TestIssuer(directory).token("app", HOUR), "not signed");
         assertRefused(tokens, issuer.token("app", HOUR.negated()), "expired");
-        assertRefused(tokens, issuer.token("app", claims -> claims.unsetClaim("exp")), "lacks");
+        assertRefused(tokens, issuer.token("app", claims -> claims.unsetClaim("exp")), "is missing");
         assertRefused(tokens, issuer.token("app", claims -> claims.setIssuer("other")), "another issuer");
         assertRefused(tokens, issuer.token("app", claims -> claims.setAudience("other")), "another audience");
-        assertRefused(tokens, issuer.token("app", claims -> claims.unsetClaim("sub")), "the token is not");
+        assertRefused(
+                tokens, issuer.token("app", claims -> claims.unsetClaim("sub")), "the token does not identify a user");
         assertRefused(tokens, "my-password", "the token is not");
         assertRefused(tokens, "a.b.c", "the token is not");
     }
@@ -75,7 +76,7 @@ final class TokenValidatorTest {
 
         assertRefused(tokens, issuer.token("app", claims -> claims.setNotBefore(later)), "not valid yet");
         for (String claim : List.of("iss", "aud", "iat", "exp")) {
-            assertRefused(tokens, issuer.token("app", claims -> claims.unsetClaim(claim)), "the token lacks");
+            assertRefused(tokens, issuer.token("app", claims -> claims.unsetClaim(claim)), "the token is missing");
         }
     }
 
@@ -121,11 +122,11 @@ final class TokenValidatorTest {
                             .user())
                     .isEqualTo("jwt:" + name);
         }
-        assertRefused(tokens, issuer.token("app", HOUR), "claim cognito:username has no text");
+        assertRefused(tokens, issuer.token("app", HOUR), "cognito:username claim is missing, empty or not a string");
         assertRefused(
                 tokens,
                 issuer.token("app", claims -> claims.setClaim("cognito:username", List.of("ann"))),
-                "has no text");
+                "not a string");
     }
 
     @Test
@@ -185,7 +186,7 @@ final class TokenValidatorTest {
             TokenValidator tokens = new TokenValidator(withKeys(file.toUri()), clock);
             tokens.refreshKeys();
             assertNotChecked(tokens);
-            assertThat(log.take()).singleElement().asString().contains(file + " gives no keys");
+            assertThat(log.take()).singleElement().asString().contains(file + " returned no keys");
 
             Files.copy(Path.of(issuer.options().keys()), file, StandardCopyOption.REPLACE_EXISTING);
             assertAcceptedAfter(Duration.ZERO, tokens);

@@ -130,7 +130,7 @@ class HttpLoginIT {
                 HttpResponse<String> answer =
                         stranger.with("Authorization", credentials).get("topics?access_token=secret");
                 assertThat(answer.statusCode()).as(credentials).isEqualTo(401);
-                assertThat(answer.body()).contains("The login failed").doesNotContain("secret");
+                assertThat(answer.body()).contains("Authentication failed").doesNotContain("secret");
             }
         });
 
@@ -316,7 +316,7 @@ class HttpLoginIT {
         assertThat(StrictJsonMapper.read(answer.body().orElseThrow())
                         .path("message")
                         .asText())
-                .isEqualTo("This port speaks only TLS. Begin the URL with https://");
+                .isEqualTo("This port requires TLS. Use a URL that starts with https://");
     }
 
     @Test

@@ -129,7 +129,7 @@ final class KafkaPermissionsIT {
         assertThat(configs(ADMIN, "--describe --entity-type users")).contains("'ann'", "'admin'");
         assertThat(configs(ADMIN, "--alter --add-config SCRAM-SHA-256=[password=other] " + ann))
                 .contains("stores only SCRAM-SHA-512");
-        assertThat(acls("ann", "--list")).contains("lacks the permission DESCRIBE on the cluster");
+        assertThat(acls("ann", "--list")).contains("does not have the DESCRIBE permission on the cluster");
         assertThat(tool("TopicCommand", "ann", "--list")).isBlank();
 
         String rule = "--allow-principal User:ann --consumer --group shop --resource-pattern-type prefixed --topic "
@@ -209,7 +209,8 @@ final class KafkaPermissionsIT {
                 .setTopics(List.of(new MetadataRequestTopic().setName("changelog")));
 
         try (RawClient client = RawClient.loggedIn(server, user)) {
-            assertThat(client.call(join).toString()).contains("lacks the permission CREATE on the topics changelog");
+            assertThat(client.call(join).toString())
+                    .contains("does not have the CREATE permission on the topics changelog");
             assertThat(errors(admin, describe)).containsExactly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
             server.allow(user, CREATE, TOPIC, "changelog");

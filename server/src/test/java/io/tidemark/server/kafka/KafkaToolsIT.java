@@ -76,12 +76,12 @@ final class KafkaToolsIT {
     /** In the arguments, {@code @} is the option with the server's address. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            AclCommand | @ --list | This server has no ACLs
-            AclCommand | @ --add --allow-principal User:ann --operation Read --topic orders | This server has no ACLs
-            AclCommand | @ --remove --force --topic orders | This server has no ACLs
+            AclCommand | @ --list | ACLs are not enabled on this server
+            AclCommand | @ --add --allow-principal User:ann --operation Read --topic orders | ACLs are not enabled on this server
+            AclCommand | @ --remove --force --topic orders | ACLs are not enabled on this server
             BrokerApiVersionsCommand | @ | DescribeQuorum(55): 0 to
             ClientMetricsCommand | @ --list |
-            ClientMetricsCommand | @ --alter --name m --interval 1000 | Only the configs of topics and groups can be changed
+            ClientMetricsCommand | @ --alter --name m --interval 1000 | Only topic and group configs can be changed
             ClusterTool | cluster-id @ | Cluster ID: test
             ClusterTool | list-endpoints @ | 127.0.0.1
             ClusterTool | unregister @ --id 1 | does not support
@@ -90,7 +90,7 @@ final class KafkaToolsIT {
             ConfigCommand | @ --alter --topic orders --add-config segment.ms=7000 | Completed updating
             ConfigCommand | @ --describe --all --entity-type brokers | delete.topic.enable=true
             ConfigCommand | @ --describe --broker-defaults | Default configs for brokers
-            ConfigCommand | @ --alter --broker 1 --add-config log.retention.ms=1 | options of the server are given at its start
+            ConfigCommand | @ --alter --broker 1 --add-config log.retention.ms=1 | Server options are set at startup
             ConfigCommand | @ --describe --broker-logger 1 | There are no configs for BROKER_LOGGER
             ConfigCommand | @ --describe --all --group shop | consumer.session.timeout.ms=45000
             ConfigCommand | @ --alter --group tuned --add-config share.isolation.level=read_committed | Completed updating
@@ -101,7 +101,7 @@ final class KafkaToolsIT {
             ConfigCommand | @ --describe --entity-type ips |
             ConfigCommand | @ --alter --client app --add-config producer_byte_rate=1 | Completed updating
             ConfigCommand | @ --describe --entity-type clients | client-id 'app' are producer_byte_rate=1.0
-            ConfigCommand | @ --alter --user-defaults --add-config request_percentage=5 | no quota request_percentage
+            ConfigCommand | @ --alter --user-defaults --add-config request_percentage=5 | does not support the quota request_percentage
             ConfigCommand | @ --alter --client app --delete-config producer_byte_rate | Completed updating
             ConfigCommand | @ --alter --user ann --add-config SCRAM-SHA-256=[password=secret] | does not support
             ConsumerPerformance | @ --topic orders --num-records 1 | MB.sec

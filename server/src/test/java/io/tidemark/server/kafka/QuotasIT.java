@@ -143,7 +143,7 @@ final class QuotasIT {
         assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
         assertThat(response.throttleTimeMs()).isEqualTo(request.serialize().remaining() * 100 - 10_000);
         assertThat(refused.statusCode()).isEqualTo(429);
-        assertThat(refused.body()).contains("42901", "producer_byte_rate", "This attempt has changed nothing");
+        assertThat(refused.body()).contains("42901", "producer_byte_rate", "This request had no effect");
         assertThat(refused.headers().firstValue("Retry-After")).hasValue("5");
         assertThat(http.send("POST", "topics/" + orders + "/values", "tea").statusCode())
                 .isEqualTo(429);

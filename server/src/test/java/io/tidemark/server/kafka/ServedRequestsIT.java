@@ -66,7 +66,7 @@ final class ServedRequestsIT {
             AbstractResponse refused =
                     client.call(new UnregisterBrokerRequest.Builder(new UnregisterBrokerRequestData()).build());
             assertThat(((UnregisterBrokerResponse) refused).data().errorMessage())
-                    .contains("does not serve UnregisterBroker");
+                    .contains("does not support UnregisterBroker");
         }
     }
 

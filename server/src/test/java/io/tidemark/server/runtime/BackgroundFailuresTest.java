@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 final class BackgroundFailuresTest {
     private static final Duration MOMENT = Duration.ofMillis(1);
-    private static final String LINE = "a background task has failed, task=test";
+    private static final String LINE = "a background task failed, task=test";
 
     private final AtomicLong nanos = new AtomicLong();
     private final BackgroundFailures failures = new BackgroundFailures(nanos::get);

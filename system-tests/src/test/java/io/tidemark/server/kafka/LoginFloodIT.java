@@ -245,7 +245,7 @@ class LoginFloodIT {
                 throw new UncheckedIOException(e);
             }
             return server.errors().contains("the TLS handshake failed: the client must use SASL_SSL")
-                    && server.errors().contains("a request without logging in: it must use SASL_SSL");
+                    && server.errors().contains("a request without authenticating: it must use SASL_SSL");
         });
     }
 

@@ -17,13 +17,13 @@ public final class AbsentFeaturesApi {
 
     /** Gives the answer of a broker without an authorizer. MirrorMaker then continues without copying ACLs. */
     public static AbstractResponse acls(AbstractRequest request, ClientRequestContext source) {
-        return request.getErrorResponse(new SecurityDisabledException("This server has no ACLs."));
+        return request.getErrorResponse(new SecurityDisabledException("ACLs are not enabled on this server."));
     }
 
     /** Refuses a login, like a broker's listener without SASL. */
     public static AbstractResponse login(AbstractRequest request, ClientRequestContext source) {
-        return request.getErrorResponse(
-                new IllegalSaslStateException("This server has no logins. Use the security protocol PLAINTEXT."));
+        return request.getErrorResponse(new IllegalSaslStateException(
+                "Authentication is not enabled on this server. Use the PLAINTEXT security protocol."));
     }
 
     public static AbstractResponse describeUsers(

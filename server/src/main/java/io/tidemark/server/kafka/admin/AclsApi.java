@@ -69,7 +69,7 @@ public final class AclsApi {
         try {
             acl = CreateAclsRequest.aclBinding(creation);
         } catch (IllegalArgumentException e) {
-            throw new InvalidRequestException("ANY and MATCH are only for filters: " + e.getMessage(), e);
+            throw new InvalidRequestException("ANY and MATCH are only valid in filters: " + e.getMessage(), e);
         }
         AccessValidation.checkAcl(acl);
         AclHosts.check(acl);

@@ -19,7 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Helps to answer admin requests, which have one error for each topic or other resource. */
 public final class AdminErrors {
-    static final String REPEATED = "The request contains this entry several times.";
+    static final String REPEATED = "The request contains this entry more than once.";
 
     private AdminErrors() {}
 

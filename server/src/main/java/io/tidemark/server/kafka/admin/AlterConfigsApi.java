@@ -75,11 +75,11 @@ public final class AlterConfigsApi {
             ClientRequestContext source,
             boolean validateOnly) {
         if (!AdminErrors.repeated(operations, AlterableConfig::name).isEmpty()) {
-            return invalid("The request changes a config twice.");
+            return invalid("The request changes the same config more than once.");
         }
         for (AlterableConfig wanted : operations) {
             if (OpType.forId(wanted.configOperation()) == null || (wanted.value() == null && !isDelete(wanted))) {
-                return invalid("The change of " + wanted.name() + " has no value, or an unknown operation.");
+                return invalid("The change to " + wanted.name() + " has no value, or an unknown operation.");
             }
         }
         if (resource.type() == ConfigResource.Type.BROKER && operations.stream().allMatch(AlterConfigsApi::isDelete)) {
@@ -125,7 +125,7 @@ public final class AlterConfigsApi {
             boolean validateOnly) {
         for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
             if (config.value() == null) {
-                return invalid("The config " + config.name() + " has the value null. Leave it out to get its default.");
+                return invalid("The config " + config.name() + " is null. Omit it to use the default.");
             }
         }
         if (resource.type() == ConfigResource.Type.GROUP) {
@@ -152,8 +152,7 @@ public final class AlterConfigsApi {
 
     private ApiError apply(ConfigResource resource, boolean validateOnly, RequestedChanges wanted) {
         if (resource.type() != ConfigResource.Type.TOPIC) {
-            return invalid(
-                    "Only the configs of topics and groups can be changed. The options of the server are given at its start.");
+            return invalid("Only topic and group configs can be changed. Server options are set at startup.");
         }
         return AdminErrors.of(AdminErrors.existingName(resource.name())
                 .then(topics::describe)

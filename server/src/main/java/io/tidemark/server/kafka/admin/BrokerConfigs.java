@@ -128,7 +128,7 @@ public final class BrokerConfigs {
                         ConfigDef.Type.LONG,
                         600_000,
                         LOW,
-                        "A connection without traffic is closed after this time.")
+                        "Idle connections are closed after this time.")
                 .define(
                         "default.replication.factor",
                         ConfigDef.Type.INT,
@@ -140,7 +140,8 @@ public final class BrokerConfigs {
                         ConfigDef.Type.INT,
                         Integer.MAX_VALUE,
                         LOW,
-                        "Above this number, the server closes the least used connection.")
+                        "The maximum number of connections. Above it, the server closes the least"
+                                + " recently used connection.")
                 .define("node.id", ConfigDef.Type.INT, null, LOW, "The id of this server.")
                 .define("num.partitions", ConfigDef.Type.INT, 1, LOW, "The number of partitions of a new topic.")
                 .define(
@@ -154,7 +155,7 @@ public final class BrokerConfigs {
                         ConfigDef.Type.INT,
                         900_000,
                         LOW,
-                        "The longest timeout that a producer can request.")
+                        "The maximum transaction timeout that a producer can request.")
                 .define(
                         "transaction.state.log.min.isr",
                         ConfigDef.Type.INT,

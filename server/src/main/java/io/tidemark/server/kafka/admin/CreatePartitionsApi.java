@@ -71,8 +71,9 @@ public final class CreatePartitionsApi {
         }
         int added = wanted.count() - topic.partitionCount();
         if (wanted.assignments().size() != added) {
-            return ReplicaAssignments.invalid("The request adds " + added + " partitions, but has replicas for "
-                    + wanted.assignments().size() + ".");
+            return ReplicaAssignments.invalid(
+                    "The request adds " + added + " partitions, but has replica assignments for "
+                            + wanted.assignments().size() + ".");
         }
         List<List<Integer>> replicas = wanted.assignments().stream()
                 .map(CreatePartitionsAssignment::brokerIds)

@@ -62,7 +62,7 @@ public final class CreateTopicsApi {
     }
 
     private static CreatableTopicResult repeated(CreatableTopic topic) {
-        return failed(topic, Errors.INVALID_REQUEST, "The request contains this topic several times.");
+        return failed(topic, Errors.INVALID_REQUEST, "The request contains this topic more than once.");
     }
 
     private CreatableTopicResult createIfAllowed(
@@ -89,7 +89,7 @@ public final class CreateTopicsApi {
             return failed(
                     topic,
                     Errors.INVALID_REQUEST,
-                    "Give either replica assignments, or the number of partitions and the replication factor.");
+                    "Specify either replica assignments, or the number of partitions and the" + " replication factor.");
         }
         if (topic.replicationFactor() < 1 && topic.replicationFactor() != DEFAULT_REPLICATION) {
             return failed(
@@ -103,7 +103,7 @@ public final class CreateTopicsApi {
                 return failed(
                         topic,
                         Errors.INVALID_CONFIG,
-                        "The config " + config.name() + " has the value null. Leave it out to get its default.");
+                        "The config " + config.name() + " is null. Omit it to use the default.");
             }
             configs.put(config.name(), config.value());
         }
@@ -123,7 +123,7 @@ public final class CreateTopicsApi {
         if (IntStream.range(0, topic.assignments().size())
                 .anyMatch(partition -> topic.assignments().find(partition) == null)) {
             return ReplicaAssignments.invalid(
-                    "The partitions must have the numbers 0, 1, 2 and so on, each of them once.");
+                    "The partitions must be numbered consecutively from 0, without duplicates.");
         }
         List<List<Integer>> replicas = topic.assignments().stream()
                 .map(CreatableReplicaAssignment::brokerIds)

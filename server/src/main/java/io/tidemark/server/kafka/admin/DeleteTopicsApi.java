@@ -46,7 +46,7 @@ public final class DeleteTopicsApi {
     private DeletableTopicResult delete(DeleteTopicState topic, EntryPermissions permissions) {
         boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
         if (hasId == (topic.name() != null)) {
-            return invalid(topic, "Give either the name or the id of a topic.");
+            return invalid(topic, "Specify either the topic name or the topic id.");
         }
         return hasId ? deleteById(topic, permissions) : result(topic, deleteByName(topic.name(), permissions));
     }

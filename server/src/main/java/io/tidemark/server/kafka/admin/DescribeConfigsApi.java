@@ -142,7 +142,7 @@ public final class DescribeConfigsApi {
         }
         return ResultOrError.failure(
                 KafkaError.INVALID_REQUEST,
-                "There are no configs for " + type + " \"" + name + "\". Ask for a topic, a group, or broker "
+                "There are no configs for " + type + " \"" + name + "\". Specify a topic, a group, or broker "
                         + servers.self().id() + ".");
     }
 

@@ -32,7 +32,8 @@ record GroupConfigChanger(GroupStore groups, ClientRequestContext source, boolea
                 GroupConfigKey.named(wanted.name()).ifPresent(key -> changes.add(reset(key)));
             } else {
                 return new ApiError(
-                        Errors.INVALID_CONFIG, operation + " needs a list, and no config of a group is one. Use SET.");
+                        Errors.INVALID_CONFIG,
+                        operation + " works only for list configs, and no group config is a list. Use SET.");
             }
         }
         return apply(groupId, changes);

@@ -64,7 +64,9 @@ public record QuotasApi(ClientQuotas quotas) {
         List<Alteration> valid = new ArrayList<>();
         for (ClientQuotaAlteration entry : request.entries()) {
             try {
-                check(!results.containsKey(entry.entity()), "An entity is named twice. Only its first entry counts.");
+                check(
+                        !results.containsKey(entry.entity()),
+                        "An entity appears more than once. Only its first entry is applied.");
                 valid.add(new Alteration(entity(entry.entity()), rates(entry)));
                 results.put(entry.entity(), ApiError.NONE);
             } catch (InvalidRequestException e) {
@@ -78,12 +80,14 @@ public record QuotasApi(ClientQuotas quotas) {
     private static Map<String, String> entity(ClientQuotaEntity entity) {
         Map<String, String> names = new HashMap<>();
         entity.entries().forEach((type, name) -> {
-            check(ClientQuotaEntity.isValidEntityType(type), "The type of an entity must be user or client-id.");
-            check(!"".equals(name), "The name of an entity is empty. The default has no name.");
+            check(ClientQuotaEntity.isValidEntityType(type), "The entity type must be user or client-id.");
+            check(!"".equals(name), "The entity name is empty. For the default entity, omit the name.");
             names.put(type, name == null ? "" : name);
         });
         check(!names.isEmpty(), "An entity needs a user, a client id, or both.");
-        check(names.size() == 1 || !names.containsKey(IP), "An entity with an ip has no user and no client id.");
+        check(
+                names.size() == 1 || !names.containsKey(IP),
+                "An ip entity cannot be combined with a user or a client id.");
         return names;
     }
 
@@ -92,14 +96,15 @@ public record QuotasApi(ClientQuotas quotas) {
         Set<String> named = new HashSet<>();
         Map<String, Optional<Long>> rates = new HashMap<>();
         for (ClientQuotaAlteration.Op op : entry.ops()) {
-            check(named.add(op.key()), "A quota is named twice for one entity.");
+            check(named.add(op.key()), "A quota appears more than once for the same entity.");
             if (ClientQuotas.NAMES.contains(op.key())
                     && !entry.entity().entries().containsKey(IP)) {
                 rates.put(op.key(), Optional.ofNullable(op.value()).map(rate -> whole(op.key(), rate)));
             } else if (op.value() != null) {
                 throw new InvalidRequestException(
-                        "Tidemark has no quota " + ErrorTextShortener.text(op.key())
-                                + " for this entity. It has producer_byte_rate and consumer_byte_rate, for users and client ids.");
+                        "Tidemark does not support the quota " + ErrorTextShortener.text(op.key())
+                                + " for this entity. It supports producer_byte_rate and consumer_byte_rate,"
+                                + " for users and client ids.");
             }
         }
         return rates;
@@ -107,7 +112,7 @@ public record QuotasApi(ClientQuotas quotas) {
 
     private static long whole(String quota, double rate) {
         long whole = Math.round(rate);
-        check(whole > 0 && Math.abs((double) whole - rate) <= WHOLE_WITHIN, quota + " must be a whole number above 0.");
+        check(whole > 0 && Math.abs((double) whole - rate) <= WHOLE_WITHIN, quota + " must be a positive integer.");
         return whole;
     }
 

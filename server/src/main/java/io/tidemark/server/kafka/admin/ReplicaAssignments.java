@@ -24,7 +24,7 @@ final class ReplicaAssignments {
         List<Integer> ids = all.stream().map(Broker::id).toList();
         for (List<Integer> replicas : assignments) {
             if (replicas.isEmpty() || !ids.containsAll(replicas)) {
-                return invalid("The replicas of a partition must be some of the brokers " + ids + ".");
+                return invalid("A partition's replicas must be chosen from the brokers " + ids + ".");
             }
             int inRack = all.get(ids.indexOf(replicas.get(0))).inSameRack(all).size();
             if (Set.copyOf(replicas).size() < (mayRepeat ? Math.min(inRack, replicas.size()) : replicas.size())) {

@@ -69,8 +69,7 @@ final class TopicConfigConverter {
             } else {
                 return ResultOrError.failure(
                         KafkaError.INVALID_CONFIG,
-                        operation + " works only for a config that is a list, but " + wanted.name()
-                                + " is none. Use SET.");
+                        operation + " works only for list configs, and " + wanted.name() + " is not a list. Use SET.");
             }
         }
         return ResultOrError.of(changes);

@@ -84,7 +84,8 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
             writer.delete(partition, token, logReplay.leftOutKeys());
             if (logReplay.groupsWithoutMembers() > 0) {
                 LOG.warn(
-                        "no memory for the members of some groups, so they must join again: raise -Xmx, partition={} groups={}",
+                        "not enough memory for the members of some groups, so they must rejoin:"
+                                + " raise -Xmx, partition={} groups={}",
                         partition.number(),
                         logReplay.groupsWithoutMembers());
             }

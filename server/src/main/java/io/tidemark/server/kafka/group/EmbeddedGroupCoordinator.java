@@ -195,7 +195,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     synchronized RunningCoordinator coordinator() {
         if (isClosed || !settings.hasGroups()) {
             throw new CoordinatorNotAvailableException(
-                    "This server has no consumer groups. Start it with --advertise to enable them.");
+                    "Consumer groups are not enabled on this server." + " Start it with --advertise to enable them.");
         }
         if (running.isEmpty()) {
             int partitions = topics.describe(CoordinatorPartitionState.TOPIC)
@@ -268,7 +268,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         if (!settings.hasGroups() && !hasWarnedOfNoGroups.getAndSet(true)) {
             // Clients try again for ever, and do not show the reason.
             LoggerFactory.getLogger(EmbeddedGroupCoordinator.class)
-                    .warn("a client asks for a consumer group, but this server has none: start it with --advertise");
+                    .warn("a client requested a consumer group, but groups are not enabled: start the"
+                            + " server with --advertise");
         }
         return coordinatorOf(partition(groupId).partition(), environment.nanoTime() + MAX_LOAD_WAIT.toNanos());
     }

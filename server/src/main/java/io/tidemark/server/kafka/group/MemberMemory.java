@@ -128,13 +128,13 @@ final class MemberMemory {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "refusing members of groups: stop unused consumers, or raise -Xmx, limitBytes={} group={}",
+                    "rejecting new group members: stop unused consumers, or raise -Xmx," + " limitBytes={} group={}",
                     budget.limitBytes(),
                     groupId);
         }
         return new GroupMaxSizeReachedException("The member and its partitions need " + bytes
-                + " bytes, but the server's memory for the members of groups is full. Stop unused consumers, or give the"
-                + " server a larger heap.");
+                + " bytes, but the server's memory for group members is full."
+                + " Stop unused consumers, or give the server a larger heap.");
     }
 
     /** Returns whether a heartbeat of this member can assign partitions that are not counted yet. */

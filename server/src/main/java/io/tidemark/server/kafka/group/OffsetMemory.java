@@ -48,7 +48,8 @@ final class OffsetMemory {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "refusing offsets of new groups and partitions: delete unused groups, or raise -Xmx, limitBytes={} group={}",
+                    "rejecting offsets of new groups and partitions: delete unused groups, or"
+                            + " raise -Xmx, limitBytes={} group={}",
                     budget.limitBytes(),
                     group);
         }

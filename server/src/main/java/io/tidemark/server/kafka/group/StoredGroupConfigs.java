@@ -75,7 +75,7 @@ final class StoredGroupConfigs extends GroupConfigManager {
             return Optional.of(groups.recent(id));
         } catch (StoreUnavailableException e) {
             pauseEndNanos = nanoTime.getAsLong() + PAUSE_AFTER_FAILURE.toNanos();
-            LOG.warn("cannot read the configs of groups: {}", e.getMessage());
+            LOG.warn("cannot read the group configs: {}", e.getMessage());
         } catch (UnreadableDataException e) {
             LOG.error("cannot read the configs of a group", e);
         }

@@ -91,7 +91,7 @@ final class StreamsGroupHeartbeatApi {
         }
         List<Subtopology> subtopologies = topology.subtopologies();
         if (subtopologies.stream().map(Subtopology::subtopologyId).distinct().count() < subtopologies.size()) {
-            throw new StreamsInvalidTopologyException("Each subtopology needs an id of its own.");
+            throw new StreamsInvalidTopologyException("Each subtopology must have a unique id.");
         }
     }
 
@@ -112,7 +112,8 @@ final class StreamsGroupHeartbeatApi {
                 .toList();
         if (!denied.isEmpty()) {
             // As in Kafka, the application gets all of its topics or none.
-            return List.of("The user lacks the permission CREATE on the topics " + String.join(", ", denied) + ".");
+            return List.of(
+                    "The user does not have the CREATE permission on the topics " + String.join(", ", denied) + ".");
         }
 
         List<String> errors = new ArrayList<>();

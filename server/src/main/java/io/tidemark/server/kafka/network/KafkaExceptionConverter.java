@@ -38,7 +38,7 @@ public final class KafkaExceptionConverter {
             return limit.isBusy() ? retriable(context, message) : new InvalidRequestException(message);
         }
         if (cause instanceof RejectedExecutionException) {
-            LOG.debug("the server stops during a request, request={}", context.header, cause);
+            LOG.debug("the server stopped during a request, request={}", context.header, cause);
             return retriable(context, "The server is stopping.");
         }
         LOG.error("unexpected failure, request={}", context.header, cause);

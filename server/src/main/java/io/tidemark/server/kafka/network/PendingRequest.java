@@ -148,8 +148,8 @@ final class PendingRequest {
                 return reply;
             }
             reply.afterSend().run();
-            throw new TimeoutException("The response has " + bytes + " bytes, but the server has memory for "
-                    + budget.freeBytes() + ". Ask for less at once, or give the server a larger heap.");
+            throw new TimeoutException("The response has " + bytes + " bytes, but the server has memory for only "
+                    + budget.freeBytes() + ". Request less data at once, or give the server a larger heap.");
         }
         return new KafkaReply(reply.response(), () -> {
             responses.release(bytes);
@@ -207,7 +207,7 @@ final class PendingRequest {
             if (!(e.getCause() instanceof AuthorizationException || e.getCause() instanceof NetworkException)) {
                 LOG.warn("closing the connection after a failed request, request={}", context.header, e.getCause());
             }
-            throw new IOException("no answer to " + context.header.apiKey(), e);
+            throw new IOException("no response to " + context.header.apiKey(), e);
         }
     }
 

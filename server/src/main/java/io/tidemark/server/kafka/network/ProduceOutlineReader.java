@@ -192,7 +192,7 @@ final class ProduceOutlineReader {
     private static void require(boolean isValid) {
         if (!isValid) {
             throw new InvalidReceiveException(
-                    "the request is too large, and is not a Produce request that can be refused");
+                    "the request is too large, and is not a Produce request that can be rejected" + " with an error");
         }
     }
 }

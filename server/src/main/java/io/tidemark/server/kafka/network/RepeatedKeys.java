@@ -131,7 +131,7 @@ final class RepeatedKeys {
         steps += number == 0 ? 0 : stepsFor(number) - stepsFor(number - 1);
         if (steps > MAX_STEPS) {
             throw new InvalidRequestException(
-                    "the request repeats a topic, partition or group too often; name each only once");
+                    "the request repeats a topic, partition or group too often; list each only once");
         }
     }
 

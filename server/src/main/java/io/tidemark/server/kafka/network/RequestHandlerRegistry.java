@@ -157,7 +157,7 @@ public final class RequestHandlerRegistry {
 
     /** Some clients send a request without asking ApiVersions. A closed connection would tell them nothing. */
     private static KafkaReply notServed(AbstractRequest request) {
-        return KafkaReply.of(request.getErrorResponse(new UnsupportedVersionException("Tidemark does not serve "
+        return KafkaReply.of(request.getErrorResponse(new UnsupportedVersionException("Tidemark does not support "
                 + request.apiKey().name + " version " + request.version() + ". See docs/internals/protocol.md.")));
     }
 }

@@ -95,16 +95,15 @@ final class RequestParser {
         });
         originalSize.ifPresent(size -> pending.refuse(tooLarge(size)));
         if (protocol == SecurityProtocol.SASL_SSL && LOGIN_REQUESTS.contains(header.apiKey())) {
-            pending.refuse(new IllegalSaslStateException("This connection has logged in already."));
+            pending.refuse(new IllegalSaslStateException("This connection is already authenticated."));
         }
         return pending;
     }
 
     private RecordTooLargeException tooLarge(int sizeBytes) {
-        return new RecordTooLargeException(
-                "The request has " + sizeBytes + " bytes, but this server accepts at most " + maxRequestBytes
-                        + ", whatever max.message.bytes allows. Set the producer's max.request.size to that limit or less. Split a larger"
-                        + " record, or store it elsewhere and send a reference to it.");
+        return new RecordTooLargeException("The request has " + sizeBytes + " bytes, but this server accepts at most "
+                + maxRequestBytes + ", regardless of max.message.bytes. Set the producer's max.request.size to that"
+                + " limit or less. Split a larger record, or store it elsewhere and send a reference to it.");
     }
 
     private static RequestHeader parseHeader(ByteBuffer bytes, Readable reader) {
@@ -143,8 +142,9 @@ final class RequestParser {
             if (++fields > maxFields) {
                 throw new InvalidRequestException(
                         maxFields == MAX_FIELDS
-                                ? "the request has more than " + MAX_FIELDS + " fields; name fewer partitions at once"
-                                : "other requests use the memory that this request needs; try again later");
+                                ? "the request has more than " + MAX_FIELDS
+                                        + " fields; request fewer partitions at once"
+                                : "other requests are using the memory that this request needs; try" + " again later");
             }
         }
 

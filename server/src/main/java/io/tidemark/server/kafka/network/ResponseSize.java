@@ -58,11 +58,11 @@ public final class ResponseSize {
         if (bytes > memory.largestBytes()) {
             // Many responses have no place for the message of an error.
             LOG.warn(
-                    "refusing a response that is too large for the heap: raise -Xmx, request={} limitBytes={}",
+                    "rejecting a response that is too large for the heap: raise -Xmx, request={}" + " limitBytes={}",
                     type,
                     memory.largestBytes());
             throw new TimeoutException("The response needs more than " + memory.largestBytes()
-                    + " bytes of memory. Ask for less at once, or give the server a larger heap.");
+                    + " bytes of memory. Request less data at once, or give the server a larger heap.");
         }
         if (hasTurn || bytes <= SMALL_BYTES) {
             return;

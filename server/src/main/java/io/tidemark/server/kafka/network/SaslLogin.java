@@ -80,14 +80,14 @@ final class SaslLogin extends SaslServerAuthenticator {
         } catch (AuthenticationException | SaslException e) {
             if (callbacks.isUndecided()) {
                 // A client gives up after a refusal, but tries again after a closed connection.
-                throw new IOException("it is not known yet whether the login is right", e);
+                throw new IOException("the credentials could not be verified yet", e);
             }
-            fail("the client's login messages are not valid, or larger than 16 KiB");
+            fail("the client's SASL messages are invalid, or larger than 16 KiB");
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
             // Kafka's selector would log each of these with a stack trace, and with what the client has sent.
-            fail("the client has sent a request without logging in: it must use SASL_SSL");
-            throw new IOException("a request before the login", e);
+            fail("the client sent a request without authenticating: it must use SASL_SSL");
+            throw new IOException("a request before authentication", e);
         }
     }
 

@@ -127,10 +127,10 @@ final class SecureChannel extends KafkaChannel {
         }
         try {
             if (!maybeBeginServerReauthentication(handshake, time::nanoseconds)) {
-                throw new IOException("the client renews its login more than once a second");
+                throw new IOException("the client reauthenticates more than once a second");
             }
         } catch (AuthenticationException e) {
-            throw new IOException("the client cannot renew its login", e);
+            throw new IOException("the client cannot reauthenticate", e);
         }
     }
 }

@@ -133,7 +133,7 @@ public final class ServerTrust {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("clients do not log in with certificates");
+            throw new CertificateException("client certificate authentication is not supported");
         }
 
         @Override

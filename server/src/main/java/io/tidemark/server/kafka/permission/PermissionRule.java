@@ -94,7 +94,7 @@ public final class PermissionRule {
 
     /** Returns the error for a missing permission. It does not name the resource: the caller may know only its id. */
     static ApiError denial(AclOperation operation, ResourceType type) {
-        String missing = "The user lacks the permission " + operation + " on ";
+        String missing = "The user does not have the " + operation + " permission on ";
         return switch (type) {
             case TOPIC -> new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED, missing + "the topic.");
             case GROUP -> new ApiError(Errors.GROUP_AUTHORIZATION_FAILED, missing + "the group.");

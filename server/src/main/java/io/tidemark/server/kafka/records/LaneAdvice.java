@@ -29,10 +29,11 @@ final class LaneAdvice {
             return;
         }
         LOG.warn(
-                "a client sends one partition in each request, so it waits long for its answers. Add lanes=N to"
-                        + " its client.id, with N a quarter of its partitions and at most {}{}, clientId={}",
+                "a client sends only one partition in each request, so its latency is high."
+                        + " Add lanes=N to its client.id, where N is a quarter of its partition count and at"
+                        + " most {}{}, clientId={}",
                 Lanes.MAX,
-                new Lanes(2).count(server) == 1 ? ". The server must --advertise a host name for that" : "",
+                new Lanes(2).count(server) == 1 ? ". This requires a host name in the server's --advertise" : "",
                 id.substring(0, Math.min(id.length(), MAX_LOGGED_CHARACTERS)).replaceAll("\\P{Print}", "?"));
     }
 }

@@ -44,7 +44,7 @@ public final class NamedTopics {
             }
         } catch (UnreadableDataException e) {
             // A damaged topic must fail only the requests that name it.
-            LOG.debug("reading topics one by one, because their list has a damaged one", e);
+            LOG.debug("reading topics one by one, because the topic list contains a damaged topic", e);
         }
     }
 

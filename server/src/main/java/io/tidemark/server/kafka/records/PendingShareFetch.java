@@ -64,7 +64,8 @@ final class PendingShareFetch {
 
     private static final ApiError NOT_HELD = new ApiError(
             Errors.INVALID_RECORD_STATE,
-            "The consumer does not hold one of these records. Its lock may have expired, and the record is delivered again.");
+            "The consumer does not hold one of these records."
+                    + " Its lock may have expired, in which case the record is redelivered.");
 
     private final ShareServices services;
     private final BatchService queues;
@@ -160,8 +161,8 @@ final class PendingShareFetch {
         if (!request.isValid(batches)) {
             return Optional.of(new ApiError(
                     Errors.INVALID_REQUEST,
-                    "Acknowledged offsets must ascend, with one known type for each batch or for each offset. A renewal"
-                            + " needs IsRenewAck."));
+                    "Acknowledged offsets must be in ascending order, with one valid acknowledge"
+                            + " type for each batch or for each offset. A renewal requires IsRenewAck."));
         }
         if (!config.allowsRenewal() && batches.stream().anyMatch(OffsetBatch::renews)) {
             return Optional.of(new ApiError(

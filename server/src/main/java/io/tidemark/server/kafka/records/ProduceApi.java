@@ -209,7 +209,7 @@ public final class ProduceApi {
                     new ProduceResponse(response).errorCounts().containsKey(Errors.TOPIC_AUTHORIZATION_FAILED);
             throw isDenied
                     ? Errors.TOPIC_AUTHORIZATION_FAILED.exception()
-                    : new InvalidRecordException("a batch with acks=0 was refused");
+                    : new InvalidRecordException("a batch with acks=0 was rejected");
         }
         return KafkaReply.none();
     }

@@ -80,11 +80,12 @@ final class ShareSession {
         request.forgotten().forEach(partitions::remove);
         count();
         if (partitions.size() > MAX_PARTITIONS) {
-            throw new ShareSessionLimitReachedException("A share session can have " + MAX_PARTITIONS + " partitions.");
+            throw new ShareSessionLimitReachedException(
+                    "A share session can have at most " + MAX_PARTITIONS + " partitions.");
         }
         if (hasGrown && memory.freeBytes() == 0) {
-            throw new ShareSessionLimitReachedException("The server's memory for the members of groups is full. Stop"
-                    + " unused consumers, or give the server a larger heap.");
+            throw new ShareSessionLimitReachedException("The server's memory for group members is full."
+                    + " Stop unused consumers, or give the server a larger heap.");
         }
     }
 

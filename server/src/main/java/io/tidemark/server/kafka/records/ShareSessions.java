@@ -74,7 +74,7 @@ final class ShareSessions {
         }
         if (old.isEmpty() && sessions.size() == MAX_SESSIONS) {
             throw new ShareSessionLimitReachedException(
-                    "This server has " + MAX_SESSIONS + " share sessions. Stop unused consumers.");
+                    "This server has reached its limit of " + MAX_SESSIONS + " share sessions. Stop unused consumers.");
         }
         sessions.put(owner, new ShareSession(connection, memory));
         return old;

@@ -70,7 +70,7 @@ public final class AddPartitionsToTxnApi {
             return checked.stream()
                     .map(partition -> partition.<TopicPartition>then(allowed -> ResultOrError.failure(
                             KafkaError.OPERATION_NOT_ATTEMPTED,
-                            "Not added: another topic in the request is invalid or denied.")))
+                            "Not added: another topic in the request is invalid or not authorized.")))
                     .toList();
         }
         return transactionPartitions.add(

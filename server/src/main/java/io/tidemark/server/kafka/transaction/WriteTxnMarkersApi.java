@@ -46,7 +46,8 @@ public final class WriteTxnMarkersApi {
 
     private ResultOrError<?> abort(TxnMarkerEntry marker, TopicPartition partition, ClientRequestContext source) {
         if (marker.transactionResult() == TransactionResult.COMMIT) {
-            return ResultOrError.failure(KafkaError.INVALID_REQUEST, "Only its producer can commit a transaction.");
+            return ResultOrError.failure(
+                    KafkaError.INVALID_REQUEST, "A transaction can only be committed by its producer.");
         }
         ResultOrError<List<ActiveProducer>> producers = TopicName.parse(partition.topic())
                 .then(name ->
@@ -77,7 +78,8 @@ public final class WriteTxnMarkersApi {
         });
         return ids.isEmpty()
                 ? ResultOrError.failure(
-                        KafkaError.INVALID_PRODUCER_ID_MAPPING, "No transactional id has this producer.")
+                        KafkaError.INVALID_PRODUCER_ID_MAPPING,
+                        "This producer does not belong to any transactional id.")
                 : ResultOrError.of(ids.get(0));
     }
 
