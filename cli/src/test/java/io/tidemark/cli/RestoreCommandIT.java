@@ -184,7 +184,7 @@ class RestoreCommandIT {
     @DisabledIfSystemProperty(named = "tidemark.localstack", matches = "true", disabledReason = "it restores no table")
     void eachRefusalOfTheTimeComesAfterThePause() {
         maintain(1);
-        assertRefusedAfterThePause("-2h", "has no point-in-time backups");
+        assertRefusedAfterThePause("-2h", "does not have point-in-time recovery enabled");
         AwsTestEndpoint.enableBackups(live);
         assertRefusedAfterThePause("-2h", "can be restored to a time from");
         assertRefusedAfterThePause("2999-01-01", "is in the future");
@@ -467,7 +467,7 @@ class RestoreCommandIT {
                             post(other, "", "{\"topic_name\":\"new\"}")))
                     .allSatisfy(refused -> {
                         assertThat(refused.statusCode()).isEqualTo(503);
-                        assertThat(refused.body()).contains("only reads", "belongs to the table " + live.table());
+                        assertThat(refused.body()).contains("is read-only", "belongs to the table " + live.table());
                     });
         }
     }

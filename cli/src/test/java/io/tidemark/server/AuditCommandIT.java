@@ -79,7 +79,7 @@ class AuditCommandIT {
         assertThat(ended.out())
                 .startsWith("OBJECT_IS_COMPLETE\n  what it means: An object that the log needs is missing")
                 .contains(
-                        "  what to do:    If you can, bring the object back",
+                        "  what to do:    If possible, restore the object",
                         "tidemark repair",
                         "\n  - orders-0 offset 0: object data/",
                         "findings  1\n");

@@ -60,7 +60,7 @@ class HandlerDependencyFactoryTest {
                         100,
                         /* startsPaused= */ false);
 
-        assertThat(service.log().topics().grow(topic, 101, true).toString()).contains("more than the limit of 100");
+        assertThat(service.log().topics().grow(topic, 101, true).toString()).contains("exceeds the limit of 100");
         assertThat(service.log().topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
         wiring.close();
     }

@@ -310,7 +310,7 @@ class SchemaColumnsTest {
                                 new TopicName(ORDERS),
                                 List.of(TopicConfigChange.set(TopicConfig.TABLE_COLUMNS, "a string"))))
                 .asString()
-                .contains("already has a column a of the type long");
+                .contains("already has a column a of type long");
         lake.declare("b string /a, a long");
         copy(avroField("'int'", "2"));
 

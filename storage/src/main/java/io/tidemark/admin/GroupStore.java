@@ -140,7 +140,7 @@ public final class GroupStore {
                 .orElseThrow(() -> new StoreUnavailableException(
                         StoreUnavailableException.Effect.NONE,
                         StoreUnavailableException.Kind.THROTTLED,
-                        "too many processes change the group " + id + " at the same time"));
+                        "too many processes are changing the group " + id + " at the same time"));
     }
 
     private Optional<ResultOrError<Group>> tryChange(GroupId id, Function<Group, ResultOrError<Group>> decide) {

@@ -116,9 +116,9 @@ final class PartitionCreator {
                 ? ResultOrError.of(topic)
                 : ResultOrError.failure(
                         KafkaError.POLICY_VIOLATION,
-                        "All subscriptions together would have " + partitions + " partitions, more than the limit of "
-                                + limit + ". An operator can raise max_subscribed_partitions, and the quota"
-                                + " \"Concurrent executions\" of AWS Lambda with it.");
+                        "Subscriptions would cover " + partitions + " partitions in total, which exceeds the limit of "
+                                + limit + ". An operator can raise max_subscribed_partitions, together with the"
+                                + " \"Concurrent executions\" quota of AWS Lambda.");
     }
 
     private Optional<Topic> live(TopicName name, TopicId id) {

@@ -41,8 +41,8 @@ final class TableConfigRules {
             Optional<StoredTable> other =
                     liveTable(topic).filter(table -> !table.topic().equals(topic.name()));
             if (other.isPresent()) {
-                return invalid("The table name " + other.get().name() + " is taken by the topic "
-                        + other.get().topic() + ". Drop that table, or use a topic with another name.");
+                return invalid("The Iceberg table name " + other.get().name() + " is already used by the topic "
+                        + other.get().topic() + ". Drop that table, or use a topic with a different name.");
             }
         }
         return ResultOrError.of(wanted);
@@ -64,9 +64,9 @@ final class TableConfigRules {
         return wanted.list().stream()
                 .filter(column -> clashes(column, derived))
                 .findFirst()
-                .map(column ->
-                        "The table already has a column " + column.name() + " of the type " + derived.get(column.name())
-                                + ". Declare yours with another name and a path, or drop the table first.");
+                .map(column -> "The Iceberg table already has a column " + column.name() + " of type "
+                        + derived.get(column.name())
+                        + ". Declare your column with a different name and a path, or drop the table first.");
     }
 
     private static boolean clashes(TableColumn column, Map<String, String> derived) {

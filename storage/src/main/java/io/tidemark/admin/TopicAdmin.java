@@ -82,7 +82,7 @@ public final class TopicAdmin {
         return name.isInternal()
                 ? ResultOrError.failure(
                         KafkaError.INVALID_TOPIC_EXCEPTION,
-                        "The topic " + name + " is internal: only the server itself creates, changes and uses it.")
+                        "The topic " + name + " is internal. Only the server can create, change or use it.")
                 : ResultOrError.of(name);
     }
 

@@ -37,7 +37,8 @@ final class TopicListLimit {
         if (isFull()) {
             return ResultOrError.failure(
                     KafkaError.POLICY_VIOLATION,
-                    "There is no memory for more topics. Delete unused topics, or give the process a larger heap.");
+                    "There is not enough memory for more topics."
+                            + " Delete unused topics, or give the process a larger heap.");
         }
         return write.get().map(this::count);
     }

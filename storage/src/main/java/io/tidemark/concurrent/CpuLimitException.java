@@ -18,7 +18,7 @@ public final class CpuLimitException extends RuntimeException {
 
     public static CpuLimitException busy() {
         return new CpuLimitException(
-                "The server is busy with other requests that need much CPU time. Send this one again.", true);
+                "The server is busy with other requests that need a lot of CPU time. Send this request again.", true);
     }
 
     /** Returns whether other requests are the cause, so that the same request can succeed later. */

@@ -74,8 +74,8 @@ public final class DeadLetterTopics {
         }
         return ResultOrError.failure(
                 KafkaError.INVALID_REQUEST,
-                "The topic for dead letters would be called " + name + ", which is longer than " + TopicName.MAX_LENGTH
-                        + " characters. Choose a shorter name for the subscription, or turn its dead letters off.");
+                "The name of the dead-letter topic would be " + name + ", which is longer than " + TopicName.MAX_LENGTH
+                        + " characters. Choose a shorter name for the subscription, or disable its dead letters.");
     }
 
     /** Creates the topic for dead letters, unless it already exists. */

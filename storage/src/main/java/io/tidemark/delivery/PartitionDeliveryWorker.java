@@ -333,7 +333,8 @@ record PartitionDeliveryWorker(
                 } catch (StoreUnavailableException e) {
                     return tryLater(
                             cursor,
-                            "cannot read a schema or an erasure: " + e.kind().advice());
+                            "cannot read a schema or an erasure request: "
+                                    + e.kind().advice());
                 } catch (RecordFilter.UndecidedException e) {
                     return tryLater(cursor, String.valueOf(e.getMessage()));
                 }

@@ -44,19 +44,21 @@ record ReplayStarter(
         if (owner.isRedrive()
                 || owner.isReplay()
                 || Replay.nameFor(owner.name()).isEmpty()) {
-            return refused(
-                    "A redrive, a replay, and a subscription whose name has more than 57 characters cannot have a replay.");
+            return refused("Cannot replay a redrive, a replay, or a subscription whose name is longer"
+                    + " than 57 characters.");
         }
         Optional<Subscription> last =
                 store.find(topic.id(), Replay.nameFor(owner.name()).orElseThrow());
         if (last.isPresent() && !last.get().isReplay()) {
-            return refused("The replay needs the name " + last.get().name() + ", but another subscription has it.");
+            return refused(
+                    "The replay needs the name " + last.get().name() + ", but another subscription already uses it.");
         }
         Optional<Subscription> running = last.filter(isReplaceable.negate());
         if (running.flatMap(Subscription::replay)
                 .filter(replay -> !replay.selection().equals(wanted))
                 .isPresent()) {
-            return refused("A replay of other records has not ended. Wait for it, or delete the subscription "
+            return refused("A replay of different records is still running."
+                    + " Wait for it to finish, or delete the subscription "
                     + running.get().name() + ".");
         }
         // Each replayed record carries this mark in a header, and a handler may ignore a mark that is not higher than

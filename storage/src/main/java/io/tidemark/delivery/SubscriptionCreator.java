@@ -75,13 +75,14 @@ public record SubscriptionCreator(
             SubscriptionRequest request, SubscriptionName name, Topic topic, int maxPartitions, boolean startsPaused) {
         Optional<Subscription> existing = store.find(topic.id(), name);
         if (existing.filter(Subscription::isReplay).isPresent()) {
-            return refused(name + " is a replay, which has the settings of its subscription. Change that one.");
+            return refused(name
+                    + " is a replay, which uses the settings of its subscription. Change that subscription instead.");
         }
         long start = request.start()
                 .orElseGet(() -> existing.map(found -> found.settings().start()).orElse(Settings.LATEST));
         if (existing.filter(found -> found.settings().start() != start).isPresent()) {
-            return refused("The start of an existing subscription cannot change. Leave it out, and use :seek to"
-                    + " move the subscription.");
+            return refused("The start position of an existing subscription cannot be changed."
+                    + " Omit it, and use :seek to move the subscription.");
         }
         Settings settings = settings(request, start);
         return checked(settings)
@@ -148,7 +149,7 @@ public record SubscriptionCreator(
                     + settings.batchWindow().toMillis() + ".");
         }
         return settings.start() < Settings.EARLIEST
-                ? refused("The start must be earliest, latest or a time from 1970 on.")
+                ? refused("The start must be earliest, latest, or a time in 1970 or later.")
                 : ResultOrError.of(settings);
     }
 
@@ -162,8 +163,8 @@ public record SubscriptionCreator(
     public static ResultOrError<Long> checkStart(long start, Clock clock) {
         return start <= clock.millis() + CLOCK_ERROR_MS
                 ? ResultOrError.of(start)
-                : refused("The start " + Instant.ofEpochMilli(start) + " is in the future, but delivery would begin"
-                        + " at once. Choose latest or an earlier time.");
+                : refused("The start " + Instant.ofEpochMilli(start)
+                        + " is in the future, but delivery would begin immediately. Choose latest or an earlier time.");
     }
 
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {

@@ -375,8 +375,9 @@ public final class SubscriptionService {
     private ResultOrError<Subscription> delete(Topic topic, SubscriptionName name) {
         Optional<Subscription> subscription = store.find(topic.id(), name);
         if (subscription.filter(Subscription::isRedrive).isPresent()) {
-            return SubscriptionCreator.refused("A redrive cannot be deleted, because the next one would send the"
-                    + " handled dead letters again. To stop it, pause it or its subscription.");
+            return SubscriptionCreator.refused(
+                    "A redrive cannot be deleted, because the next redrive would resend dead letters that"
+                            + " were already handled. To stop it, pause the redrive or its subscription.");
         }
         subscription.ifPresent(store::delete);
         creation.forEachPartition(

@@ -43,7 +43,8 @@ public record SubscriptionStatus(
 
         /** Stands for the missing cursor of a replay, so that it does not look done. */
         static Progress unstarted(int partition) {
-            Attempts why = new Attempts(0, 0, 0, Instant.EPOCH, 0, "the replay has not started. Repeat its request");
+            Attempts why = new Attempts(
+                    0, 0, 0, Instant.EPOCH, 0, "the replay has not started. Send the replay request again");
             SubscriptionCursor none = new SubscriptionCursor(
                     0, 0, State.WAITING, Optional.empty(), why, new Totals(0, 0), Optional.empty(), 0);
             return new Progress(partition, none, 0, Optional.empty(), 0);

@@ -176,10 +176,10 @@ public record ErasureOrders(long revision, List<Order> orders, long ranMs, long 
     }
 
     public static ErasureOrders decode(PartitionId partition, Item item) {
-        AttributeReader read = ItemFormatVersion.read("erasure orders of " + partition, item);
+        AttributeReader read = ItemFormatVersion.read("erasure requests of " + partition, item);
         ByteBuffer packed = read.bytes(ORDERS).asByteBuffer();
         if (packed.remaining() % ORDER_BYTES != 0) {
-            throw read.damaged(ORDERS, "a list of orders");
+            throw read.damaged(ORDERS, "a list of erasure requests");
         }
         List<Order> orders = new ArrayList<>();
         while (packed.hasRemaining()) {

@@ -77,15 +77,17 @@ public final class ItemFormatVersion {
         Optional<String> successor = version > RETIRED ? attributes.optionalText(SUCCESSOR) : Optional.empty();
         if (successor.isPresent()) {
             throw new UnreadableItemException(
-                    "This table is retired, because a restore hands its bucket to the table " + successor.get()
-                            + ". Use that table, once `tidemark adopt-bucket` has ended. If that command has stopped, run it again.");
+                    "This DynamoDB table is retired, because a restore transfers its bucket to the table "
+                            + successor.get() + ". Use that table once `tidemark adopt-bucket` has finished."
+                            + " If that command was interrupted, run it again.");
         }
         if (version > newest) {
             throw tooNew(name, version, newest);
         }
         if (version < CURRENT) {
-            throw new UnreadableItemException(name + " has layout version " + version + " of an earlier release. To"
-                    + " convert the data, stop all processes of that release and run `tidemark migrate`.");
+            throw new UnreadableItemException(name + " has layout version " + version
+                    + ", from an earlier release. To convert the data, stop all processes of that release"
+                    + " and run `tidemark migrate`.");
         }
         return attributes;
     }

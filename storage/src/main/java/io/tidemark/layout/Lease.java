@@ -102,7 +102,7 @@ public record Lease(long first, long deadlineMs, List<Mark> marks) {
             }
             return lease;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("a lease is cut off", e);
+            throw new IllegalArgumentException("a lease is truncated", e);
         }
     }
 }

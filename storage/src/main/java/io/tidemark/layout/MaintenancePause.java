@@ -54,7 +54,7 @@ public record MaintenancePause(String tableName, Instant until) {
     }
 
     static MaintenancePause decode(Item item) {
-        AttributeReader read = ItemFormatVersion.read("pause of maintenance", item);
+        AttributeReader read = ItemFormatVersion.read("maintenance pause", item);
         return new MaintenancePause(read.text(TABLE), Instant.ofEpochMilli(read.number(UNTIL)));
     }
 }

@@ -55,7 +55,7 @@ public record OrphanNotesItem(String tableId, List<Note> notes) {
     }
 
     public static OrphanNotesItem decode(Item item) {
-        AttributeReader read = ItemFormatVersion.read("notes of the sweep", item);
+        AttributeReader read = ItemFormatVersion.read("orphan notes of the sweep", item);
         Bytes packed = read.bytes(NOTES);
         if (packed.size() % NOTE_BYTES != 0) {
             throw read.damaged(NOTES, "a list of notes");

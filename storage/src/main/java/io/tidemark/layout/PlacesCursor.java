@@ -56,7 +56,7 @@ public record PlacesCursor(long indexVersion, long next) {
     }
 
     public static PlacesCursor decode(ItemKey key, Item item) {
-        AttributeReader attributes = ItemFormatVersion.read("places cursor of " + key.partitionKey(), item);
+        AttributeReader attributes = ItemFormatVersion.read("batch location cursor of " + key.partitionKey(), item);
         return new PlacesCursor(attributes.number(INDEX), attributes.number(NEXT));
     }
 }

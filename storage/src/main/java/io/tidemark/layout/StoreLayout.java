@@ -52,7 +52,8 @@ public final class StoreLayout {
         }
         if (named.isPresent() || hasTopics(items)) {
             LOG.warn(
-                    "raising the layout of the stored data, which releases before 0.8.0 then refuse, layout={}",
+                    "upgrading the layout of the stored data; releases before 0.8.0 cannot open it"
+                            + " afterwards, layout={}",
                     NEWEST);
             restartSweep(items);
         }

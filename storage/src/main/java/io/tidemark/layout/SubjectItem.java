@@ -124,7 +124,7 @@ public record SubjectItem(Subject subject, long revision, List<Long> tokens) {
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         } catch (BufferUnderflowException e) {
-            throw new UnreadableItemException(attributes.name() + ": its versions or tokens are cut off");
+            throw new UnreadableItemException(attributes.name() + ": its versions or tokens are truncated");
         }
     }
 

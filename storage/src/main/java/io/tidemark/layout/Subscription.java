@@ -301,7 +301,7 @@ public record Subscription(
                     if (value instanceof ItemValue.Text pattern) {
                         return pattern.value();
                     }
-                    throw attributes.damaged(FILTERS.attribute(), "a list of texts");
+                    throw attributes.damaged(FILTERS.attribute(), "a list of strings");
                 })
                 .toList();
     }

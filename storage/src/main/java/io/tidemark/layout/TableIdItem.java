@@ -24,7 +24,8 @@ public final class TableIdItem {
 
     public static Optional<String> read(ItemStore items) {
         return items.get(KEY)
-                .map(item -> ItemFormatVersion.read("id of the table", item).text(ID));
+                .map(item ->
+                        ItemFormatVersion.read("id of the DynamoDB table", item).text(ID));
     }
 
     /** Returns when the table has adopted its bucket; empty if it has not, or if a release before 0.11.0 did that. */
@@ -32,13 +33,14 @@ public final class TableIdItem {
         return items.get(KEY)
                 .filter(item -> item.attribute(ADOPTED).isPresent())
                 .map(item -> Instant.ofEpochMilli(
-                        ItemFormatVersion.read("id of the table", item).number(ADOPTED)));
+                        ItemFormatVersion.read("id of the DynamoDB table", item).number(ADOPTED)));
     }
 
     /** Returns the bucket that the table works with. A copy of that bucket has the same mark, so only this tells them apart. */
     public static Optional<String> readBucket(ItemStore items) {
         return items.get(KEY)
-                .flatMap(item -> ItemFormatVersion.read("id of the table", item).optionalText(BUCKET));
+                .flatMap(item ->
+                        ItemFormatVersion.read("id of the DynamoDB table", item).optionalText(BUCKET));
     }
 
     public static ItemUpdate noteBucket(String name) {

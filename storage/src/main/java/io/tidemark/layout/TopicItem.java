@@ -151,7 +151,7 @@ public record TopicItem(Topic topic, long revision) {
         Map<String, String> texts = new HashMap<>();
         attributes.map(path.attribute()).forEach((name, value) -> {
             if (!(value instanceof ItemValue.Text text)) {
-                throw attributes.damaged(path.attribute(), "a map of texts");
+                throw attributes.damaged(path.attribute(), "a map of strings");
             }
             texts.put(name, text.value());
         });

@@ -127,7 +127,7 @@ public record TransactionItem(
     private static ProducerEpoch epoch(AttributeReader attributes) {
         long epoch = attributes.number(EPOCH);
         if (epoch < 0 || epoch > Short.MAX_VALUE || attributes.number(PRODUCER) < 0) {
-            throw attributes.damaged(EPOCH, "an epoch of a producer");
+            throw attributes.damaged(EPOCH, "a producer epoch");
         }
         return new ProducerEpoch(attributes.number(PRODUCER), (short) epoch);
     }

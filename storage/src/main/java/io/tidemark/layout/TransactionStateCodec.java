@@ -83,7 +83,7 @@ final class TransactionStateCodec {
         try {
             return ProducerEpoch.parse(attributes.text(BEFORE));
         } catch (IllegalArgumentException e) {
-            throw attributes.damaged(BEFORE, "an epoch of a producer");
+            throw attributes.damaged(BEFORE, "a producer epoch");
         }
     }
 

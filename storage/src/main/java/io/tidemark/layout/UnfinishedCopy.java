@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long revision) {
     public static final ItemKey KEY = new ItemKey("T", " copy");
     public static final String MESSAGE =
-            "A copy into this log is unfinished. Wait for `tidemark copy`, or run it again.";
+            "A copy into this log is unfinished. Wait for `tidemark copy` to finish, or run it again.";
 
     /**
      * An attribute of what a copy has paused or disabled. So the copy of a backup still knows what to start again. It has the
@@ -51,7 +51,7 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
     /** @throws UnreadableItemException if the table is retired, for which it has an item with the same key */
     public static boolean isIn(ItemStore items) {
         return items.get(KEY)
-                .map(item -> ItemFormatVersion.read("mark of an unfinished copy", item))
+                .map(item -> ItemFormatVersion.read("marker of an unfinished copy", item))
                 .isPresent();
     }
 
@@ -97,7 +97,7 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
     }
 
     public static UnfinishedCopy decode(Item item) {
-        AttributeReader read = ItemFormatVersion.read("mark of an unfinished copy", item);
+        AttributeReader read = ItemFormatVersion.read("marker of an unfinished copy", item);
         Phase phase = Stream.of(Phase.values())
                 .filter(known -> known.name().equals(read.text("phase")))
                 .findFirst()

@@ -73,8 +73,9 @@ public final class DeleteRecordsService {
         if (isCompactOnly(found)) {
             return ResultOrError.failure(
                     KafkaError.POLICY_VIOLATION,
-                    "Topic " + partition.topic() + " is compacted (cleanup.policy=compact): its records are deleted by"
-                            + " newer ones with their key, not by offset.");
+                    "Topic " + partition.topic()
+                            + " is compacted (cleanup.policy=compact), so its records cannot be deleted by"
+                            + " offset. They are replaced by newer records with the same key.");
         }
         return found.then(writable -> delete(writable.topic(), writable.id(), beforeOffset));
     }
@@ -117,7 +118,7 @@ public final class DeleteRecordsService {
         }
         return ResultOrError.failure(
                 KafkaError.REQUEST_TIMED_OUT,
-                "Other requests changed the log start " + MAX_ATTEMPTS
-                        + " times during this one. Send the request again.");
+                "Other requests changed the log start offset " + MAX_ATTEMPTS
+                        + " times during this request. Send the request again.");
     }
 }

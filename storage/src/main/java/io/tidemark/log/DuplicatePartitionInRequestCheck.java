@@ -23,6 +23,6 @@ final class DuplicatePartitionInRequestCheck {
 
     static <T> ResultOrError<T> refuse(Object partition) {
         return ResultOrError.failure(
-                KafkaError.INVALID_REQUEST, "Partition " + partition + " is named more than once in this request.");
+                KafkaError.INVALID_REQUEST, "Partition " + partition + " appears more than once in this request.");
     }
 }

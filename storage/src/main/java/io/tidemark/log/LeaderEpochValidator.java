@@ -29,7 +29,7 @@ final class LeaderEpochValidator {
         if (epoch > CURRENT) {
             return ResultOrError.failure(
                     KafkaError.UNKNOWN_LEADER_EPOCH,
-                    "The leader epoch " + epoch + " has not begun; the current one is " + CURRENT + ".");
+                    "The leader epoch " + epoch + " is newer than the current one, which is " + CURRENT + ".");
         }
         return ResultOrError.of(CURRENT);
     }

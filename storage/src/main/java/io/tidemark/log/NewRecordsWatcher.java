@@ -268,7 +268,7 @@ public final class NewRecordsWatcher {
         try {
             return heads.pollAll(due);
         } catch (StoreUnavailableException e) {
-            LOG.debug("cannot poll for new records; the waiting readers will read for themselves", e);
+            LOG.debug("cannot poll for new records; each waiting reader will check for itself", e);
             return Map.of();
         }
     }

@@ -114,7 +114,8 @@ final class AddPlacesStep implements MaintenanceStep {
         } catch (CorruptBatchException | StalePartitionHeadException e) {
             // Its entries stay as they are. Otherwise each run would fail here, and no later segment would get places.
             LOG.warn(
-                    "a segment gets no places, because it is damaged or gone, topic={} partition={}",
+                    "cannot add batch locations to the time index, because a segment is damaged or"
+                            + " missing, topic={} partition={}",
                     job.topic().name(),
                     job.partition().partition(),
                     e);

@@ -44,7 +44,7 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
             removeAbortedTransactions(partition, offsets);
         }
         if (removed.conflict()) {
-            return new MaintenanceStepResult.Skipped("a segment to delete was rewritten meanwhile");
+            return new MaintenanceStepResult.Skipped("a segment that was to be deleted was rewritten concurrently");
         }
         return removed.count() > 0 ? new MaintenanceStepResult.Done(job.head(), false) : MaintenanceStepResult.idle();
     }

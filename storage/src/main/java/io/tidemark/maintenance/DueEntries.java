@@ -98,7 +98,7 @@ final class DueEntries {
                 found.entries().forEach(stored -> decode(stored, query).ifPresent(entries::add));
                 found.next().ifPresent(next -> queries.put(shard, next));
             } catch (RuntimeException e) {
-                failures.failed(Optional.empty(), "shard " + shard + " of the queue", e);
+                failures.failed(Optional.empty(), "shard " + shard + " of the maintenance queue", e);
             }
         });
         return entries;

@@ -26,7 +26,7 @@ final class EndTransactionsStep {
         try {
             Optional<ExpiredTransactionCleaner.CheckResult> checked = expiry.check(entry.id(), now);
             if (checked.isEmpty()) {
-                report.failures().skipped(entry.id(), "its transaction was ended or started meanwhile");
+                report.failures().skipped(entry.id(), "its transaction was ended or started concurrently");
                 return;
             }
             queue.replace(entry, checked.get().next());

@@ -58,8 +58,8 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
     /** A pass stores its progress after this much. A failed one reads no more than that again. */
     private static final long BYTES_BETWEEN_NOTES = 16 << 20;
 
-    private static final MaintenanceStepResult OVERTAKEN =
-            new MaintenanceStepResult.Skipped("another run has changed the segments, the key files or the orders");
+    private static final MaintenanceStepResult OVERTAKEN = new MaintenanceStepResult.Skipped(
+            "another run has changed the segments, the key files or the erasure requests");
 
     @Override
     public MaintenanceStepName name() {
@@ -219,7 +219,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
                     .toList();
             if (!failed.isEmpty()) {
                 throw new IllegalStateException(
-                        "erasures have failed, because their tombstones are no longer at the offsets " + failed
+                        "some erasures failed, because their tombstones are no longer at offsets " + failed
                                 + ". Run `tidemark erase` again for their keys.");
             }
             return done();

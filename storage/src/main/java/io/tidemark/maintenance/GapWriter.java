@@ -103,7 +103,7 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
                 return head.offsets().dropped();
             }
             if (!head.tail().isEmpty() || MergePlan.hasPages(head)) {
-                throw new IllegalStateException("another process writes to partition " + partition);
+                throw new IllegalStateException("another process is writing to partition " + partition);
             }
             Instant now = items.now(environment.clock());
             LogSegment empty = new LogSegment(

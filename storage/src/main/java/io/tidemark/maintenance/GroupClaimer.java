@@ -69,7 +69,9 @@ final class GroupClaimer {
             }
         });
         if (!claimed.isEmpty()) {
-            LOG.info("other runs have claimed partitions, for up to 16 minutes, partitions={}", claimed.size());
+            LOG.info(
+                    "skipping partitions that other runs have claimed for up to 16 minutes, partitions={}",
+                    claimed.size());
         }
         return due.stream()
                 .filter(entry -> !claimed.contains(entry.partition()))

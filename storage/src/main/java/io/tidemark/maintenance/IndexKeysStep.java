@@ -156,7 +156,7 @@ final class IndexKeysStep implements MaintenanceStep {
                 return change();
             } catch (UnreadableKeyFileException e) {
                 LOG.warn(
-                        "a key file is built again, topic={} partition={} reason={}",
+                        "rebuilding a key file, topic={} partition={} reason={}",
                         job.topic().name(),
                         job.partition().partition(),
                         e.getMessage());

@@ -35,7 +35,7 @@ public record MaintenanceHelpers(int max, Consumer<Instant> starter) {
                 starter.accept(time.partitionsEnd());
                 started++;
             } catch (RuntimeException e) {
-                LOG.warn("cannot start a helper; other runs do its work, reason={}", e.toString());
+                LOG.warn("cannot start a helper run; other runs will do its work, reason={}", e.toString());
             }
         }
         if (started > 0) {

@@ -125,7 +125,7 @@ public final class MaintenanceRunner {
     /** Does the run of a helper, which only processes due partitions. It sends no request after the deadline. */
     public MaintenanceReport help(Instant deadline) {
         if (settings.isOnlyProcess()) {
-            throw new IllegalArgumentException("Maintenance of a data directory has no helpers.");
+            throw new IllegalArgumentException("Helper runs are not available for a data directory.");
         }
         Duration budget = Duration.between(environment.clock().instant(), deadline);
         MaintenanceTimeLimits time =
@@ -223,7 +223,7 @@ public final class MaintenanceRunner {
             }
             return waits;
         } catch (RuntimeException e) {
-            report.failures().failed(Optional.empty(), "mark of a copy", e);
+            report.failures().failed(Optional.empty(), "marker of an unfinished copy", e);
             return true;
         }
     }

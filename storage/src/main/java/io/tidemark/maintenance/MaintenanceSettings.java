@@ -61,7 +61,7 @@ public record MaintenanceSettings(
                     "a merge needs at least 1 MiB of memory, not " + mergeMemoryBytes + " bytes");
         }
         if (writeCapacity < 0 || readCapacity < 0) {
-            throw new IllegalArgumentException("the capacity of a table cannot be negative");
+            throw new IllegalArgumentException("the capacity of a DynamoDB table cannot be negative");
         }
         check("merge.max.age", mergeMaxAge, MIN_MERGE_MAX_AGE);
         check("sweep grace", sweepGrace, MIN_SWEEP_GRACE);

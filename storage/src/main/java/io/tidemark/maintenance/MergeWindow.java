@@ -174,7 +174,7 @@ final class MergeWindow {
                         .orElseThrow();
                 Bytes content = Optional.ofNullable(found.get(span))
                         .orElseThrow(
-                                () -> new StalePartitionHeadException("object " + stored.objectKey() + " is gone"));
+                                () -> new StalePartitionHeadException("object " + stored.objectKey() + " is missing"));
                 yield content.part(stored.position() - span.position(), range.sizeBytes());
             }
             case BatchSource.GeneratedMarker generated -> generated.marker().bytes();

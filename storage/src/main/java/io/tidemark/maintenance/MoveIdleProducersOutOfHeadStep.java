@@ -65,7 +65,7 @@ final class MoveIdleProducersOutOfHeadStep implements MaintenanceStep {
         if (offloaded.isPresent()) {
             return offloaded.get() instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                     ? new MaintenanceStepResult.Done(applied.item(), true)
-                    : new MaintenanceStepResult.Skipped("an idle producer has appended meanwhile");
+                    : new MaintenanceStepResult.Skipped("an idle producer appended concurrently");
         }
         PartitionHead head = job.head();
         Optional<Instant> nextExpiration = Optional.empty();

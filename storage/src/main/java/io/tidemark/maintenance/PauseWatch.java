@@ -31,7 +31,8 @@ final class PauseWatch {
         if (until.isPresent() && !hasSeenPause.getAndSet(true)) {
             time.endNow();
             failures.skippedAll("Maintenance is paused until " + until.get()
-                    + ", and only ends transactions. `tidemark restore --resume-maintenance` ends the pause.");
+                    + ", and does nothing except end transactions. To resume it, run `tidemark restore"
+                    + " --resume-maintenance`.");
         }
         return hasSeenPause.get();
     }
@@ -41,7 +42,7 @@ final class PauseWatch {
         try {
             return !isPaused();
         } catch (RuntimeException e) {
-            failures.failed(Optional.empty(), "pause of maintenance", e);
+            failures.failed(Optional.empty(), "maintenance pause", e);
             return false;
         }
     }

@@ -95,7 +95,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
                     head = current.filter(builder::canContinueWith);
             }
         }
-        return new MaintenanceStepResult.Skipped("the partition or its time index was changed meanwhile");
+        return new MaintenanceStepResult.Skipped("the partition or its time index was changed concurrently");
     }
 
     private boolean isOver(MaintenanceStepInput job) {

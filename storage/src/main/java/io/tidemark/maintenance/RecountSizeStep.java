@@ -99,7 +99,7 @@ final class RecountSizeStep implements MaintenanceStep {
         return switch (heads.update(job.partition(), update)) {
             case ConditionalWriteResult.Applied(var counted) -> new MaintenanceStepResult.Done(counted, false);
             case ConditionalWriteResult.ConditionFailed<?> _ ->
-                new MaintenanceStepResult.Skipped("the log or its size was changed meanwhile");
+                new MaintenanceStepResult.Skipped("the log or its size was changed concurrently");
         };
     }
 

@@ -102,7 +102,7 @@ final class RetentionStep implements MaintenanceStep {
         return switch (heads.update(job.partition(), update.build())) {
             case ConditionalWriteResult.Applied(var head) -> new MaintenanceStepResult.Done(head, true);
             case ConditionalWriteResult.ConditionFailed<?> _ ->
-                new MaintenanceStepResult.Skipped("the log start or the size was changed meanwhile");
+                new MaintenanceStepResult.Skipped("the log start offset or the size was changed concurrently");
         };
     }
 }

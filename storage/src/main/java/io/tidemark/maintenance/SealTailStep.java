@@ -64,7 +64,7 @@ final class SealTailStep implements MaintenanceStep {
         return switch (sealer.seal(job.partition(), job.head(), keyReader)) {
             case ConditionalWriteResult.Applied(var head) -> new MaintenanceStepResult.Done(head, true);
             case ConditionalWriteResult.ConditionFailed<?> _ ->
-                new MaintenanceStepResult.Skipped("the tail was sealed or deleted meanwhile");
+                new MaintenanceStepResult.Skipped("the tail was sealed or deleted concurrently");
         };
     }
 }

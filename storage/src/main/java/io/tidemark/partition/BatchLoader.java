@@ -257,7 +257,7 @@ public final class BatchLoader {
             position += frames.storedBytes();
             try {
                 if (own.size() < frames.storedBytes()) {
-                    throw damaged("its object ends early");
+                    throw damaged("its object is truncated");
                 }
                 decompress(range, frames, own, target);
             } catch (CorruptBatchException e) {
@@ -288,7 +288,7 @@ public final class BatchLoader {
     }
 
     private StalePartitionHeadException gone(String objectKey, long offset) {
-        String message = "object " + objectKey + " is gone";
+        String message = "object " + objectKey + " is missing";
         return objects.describeLoss(objectKey)
                 .map(loss -> new StalePartitionHeadException(
                         message, new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, loss).at(offset)))
@@ -349,7 +349,7 @@ public final class BatchLoader {
         List<StoredBatch> batches = new ArrayList<>();
         try {
             if (bytes.remaining() < range.sizeBytes()) {
-                throw damaged("its object ends early");
+                throw damaged("its object is truncated");
             }
             addBatches(batches, range, bytes.slice(bytes.position(), range.sizeBytes()));
         } catch (CorruptBatchException e) {
@@ -403,7 +403,7 @@ public final class BatchLoader {
                 return;
             }
             if (rest.limit() < BASE_OFFSET_SIZE_BYTES) {
-                throw damaged("its block ends early");
+                throw damaged("its block is truncated");
             }
             StoredBatch batch =
                     StoredBatch.withOffsetInPlace(rest.getLong(0), rest).verified();

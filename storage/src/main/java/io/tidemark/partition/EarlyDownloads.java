@@ -118,7 +118,7 @@ public final class EarlyDownloads implements AutoCloseable {
             download.run();
             return true;
         } catch (StoreUnavailableException | CorruptBatchException | UnreadableItemException e) {
-            LOG.debug("cannot download ahead, reason={}", e.getMessage());
+            LOG.debug("cannot prefetch, reason={}", e.getMessage());
             isOn = false;
             return false;
         }

@@ -70,7 +70,7 @@ final class MaintenanceScheduler {
                 }
             }
             LOG.warn(
-                    "a partition may be missing in the maintenance queue, topic={} partition={}",
+                    "a partition may be missing from the maintenance queue, topic={} partition={}",
                     topic,
                     partition.partition());
         }

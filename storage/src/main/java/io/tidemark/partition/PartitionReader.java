@@ -112,7 +112,7 @@ public final class PartitionReader {
         try {
             return Optional.of(query.get());
         } catch (StalePartitionHeadException | CorruptBatchException e) {
-            LOG.debug("cannot read through an earlier head, reason={}", e.getMessage());
+            LOG.debug("cannot read with a cached head, reason={}", e.getMessage());
             return Optional.empty();
         }
     }

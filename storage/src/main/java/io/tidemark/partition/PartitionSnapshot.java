@@ -111,7 +111,7 @@ public final class PartitionSnapshot {
      */
     public void requireNoneCompactedAbove(long bound) {
         PartitionHead now = heads.read(partition)
-                .orElseThrow(() -> new StalePartitionHeadException("the head of " + partition + " is gone"));
+                .orElseThrow(() -> new StalePartitionHeadException("the head of " + partition + " no longer exists"));
         if (Math.min(now.offsets().merged(), now.lastStableOffset()) > bound) {
             throw new StalePartitionHeadException("offsets above " + bound + " may have been compacted");
         }

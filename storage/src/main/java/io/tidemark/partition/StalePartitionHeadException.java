@@ -31,9 +31,10 @@ public sealed class StalePartitionHeadException extends RuntimeException permits
 
     /** Returns the failure for data that fresh heads still refer to. Clients may retry: an operator can bring it back. */
     public StoreUnavailableException lasting(int partition) {
-        StoreUnavailableException failure = StoreUnavailableException.withAdvice("Partition " + partition
-                + " cannot be read: " + getMessage() + ". If this lasts, data is missing: `tidemark audit` lists it,"
-                + " and `tidemark repair` makes the partition readable again. See docs/backup-and-restore.md.");
+        StoreUnavailableException failure =
+                StoreUnavailableException.withAdvice("Partition " + partition + " cannot be read: " + getMessage()
+                        + ". If the error persists, data is missing: `tidemark audit` lists it, and `tidemark"
+                        + " repair` makes the partition readable again. See docs/backup-and-restore.md.");
         failure.initCause(this);
         return failure;
     }

@@ -44,7 +44,7 @@ public record TailKeyReader(ObjectStore objects, Clock clock, boolean usesBucket
                 hashes.put(cheap.get(i), hashesOf(batches.get(i), endMs));
             }
         } catch (RuntimeException e) {
-            LOG.debug("a page lacks filters of keys, partition={} reason={}", partition, e.getMessage());
+            LOG.debug("cannot build the key filters of a page, partition={} reason={}", partition, e.getMessage());
         }
         return page.withKeys(
                 partition,

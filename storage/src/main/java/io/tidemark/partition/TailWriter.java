@@ -240,7 +240,7 @@ public final class TailWriter {
             if (repeats.test(e)) {
                 return true;
             }
-            LOG.warn("seal failed: the store did not answer, partition={} effect={}", partition, e.effect());
+            LOG.warn("seal failed: the store did not respond, partition={} effect={}", partition, e.effect());
         } catch (RuntimeException e) {
             LOG.error("seal failed, partition={}", partition, e);
         }

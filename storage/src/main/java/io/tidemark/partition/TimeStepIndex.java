@@ -236,7 +236,7 @@ public final class TimeStepIndex extends ForwardingItemStore {
         int size = hint.size() - Integer.BYTES;
         ByteBuffer in = hint.asByteBuffer();
         if (size < Integer.BYTES || in.getInt(size) != hint.slice(0, size).crc32c() || in.getInt() != HINT_FORMAT) {
-            throw new UnreadableItemException("the hint is damaged, or comes from another release");
+            throw new UnreadableItemException("the saved time index is damaged, or was written by another release");
         }
         while (in.position() < size) {
             PartitionId partition = new PartitionId(new TopicId(new UUID(in.getLong(), in.getLong())), in.getInt());

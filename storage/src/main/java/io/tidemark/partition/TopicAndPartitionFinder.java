@@ -102,8 +102,7 @@ public final class TopicAndPartitionFinder {
                 && topic.name().isInternal()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_TOPIC_EXCEPTION,
-                    "Topic " + topic.name() + " has the name of one of Kafka's internal topics. Clients cannot write"
-                            + " to it.");
+                    "Topic " + topic.name() + " has the name of an internal Kafka topic. Clients cannot write to it.");
         }
         return found;
     }
@@ -130,8 +129,8 @@ public final class TopicAndPartitionFinder {
         }
         return new KafkaErrorDetails(
                 KafkaError.UNKNOWN_TOPIC_ID,
-                "Topic " + topic.name() + " was deleted and created again a moment ago. Nothing was done; send the"
-                        + " request again.");
+                "Topic " + topic.name()
+                        + " was just deleted and recreated. The request had no effect, so send it again.");
     }
 
     private static KafkaErrorDetails deleted(TopicName name) {

@@ -36,14 +36,14 @@ sealed interface AppendDecision {
 
     KafkaErrorDetails OTHER_TRANSACTION = new KafkaErrorDetails(
             KafkaError.NOT_LEADER_OR_FOLLOWER,
-            "The transaction has ended while the batch was waiting. The batch was not appended. Send it again.");
+            "The transaction ended while the batch was waiting. The batch was not appended. Send it again.");
 
     KafkaErrorDetails OTHER_LEADER = new KafkaErrorDetails(
             KafkaError.FENCED_LEADER_EPOCH, "Another server leads this partition now. Nothing was appended.");
 
     /** The condition of a conditional write is false. The batch's {@link ConditionCheck} has the details. */
-    KafkaErrorDetails CONDITION_UNMET =
-            new KafkaErrorDetails(KafkaError.INVALID_REQUEST, "The check of the condition has refused the batch.");
+    KafkaErrorDetails CONDITION_UNMET = new KafkaErrorDetails(
+            KafkaError.INVALID_REQUEST, "The batch was rejected, because the condition of the write is not met.");
 
     /**
      * Append the batch.

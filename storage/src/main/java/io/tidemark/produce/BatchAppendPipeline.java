@@ -51,7 +51,7 @@ final class BatchAppendPipeline {
             KafkaError.REQUEST_TIMED_OUT, "There was not enough time left to append the batch. Send it again.");
 
     private static final KafkaErrorDetails GAVE_UP = new KafkaErrorDetails(
-            KafkaError.REQUEST_TIMED_OUT, "The batch could not be appended after several tries. Send it again.");
+            KafkaError.REQUEST_TIMED_OUT, "The batch could not be appended after several attempts. Send it again.");
 
     private static final KafkaErrorDetails TOO_MANY_PRODUCERS = new KafkaErrorDetails(
             KafkaError.THROTTLING_QUOTA_EXCEEDED,

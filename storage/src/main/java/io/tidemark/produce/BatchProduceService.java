@@ -51,9 +51,8 @@ public final class BatchProduceService {
     public static final Function<TopicName, ValueCheck> NO_REGISTRY =
             _ -> (value, headers) -> Optional.of(new KafkaErrorDetails(
                     KafkaError.POLICY_VIOLATION,
-                    "The topic has " + TopicConfig.SCHEMA_VALIDATE
-                            + ", but this process has no schema registry. Write through"
-                            + " the HTTP API or the Kafka port."));
+                    "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry."
+                            + " Write through the HTTP API or the Kafka API."));
 
     private final GrowthMemory growth = new GrowthMemory(HeapShare.GROWN_BATCHES.bytes() * 7 / 8);
     private final MemoryBudget recordErrors = new MemoryBudget("record_errors", HeapShare.GROWN_BATCHES.bytes() / 8);
@@ -208,7 +207,7 @@ public final class BatchProduceService {
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
         // A batch of 2 KB can decompress to 64 MiB, and a request can have thousands.
         if (request.batches().size() > 1) {
-            CpuBudget.check("Send the batches with this error again.");
+            CpuBudget.check("Resend the batches that failed with this error.");
         }
         PendingBatch.Client client = new PendingBatch.Client(
                 request.transactionalId(), request.addsPartitions(), request.deadline(), request.leader());

@@ -48,13 +48,14 @@ public final class ConditionalProduceService {
     public ConditionalWriteOutcome produce(
             ProduceRecordsRequest request, WriteCondition condition, LongConsumer searched) {
         if (request.producer().isPresent()) {
-            return new Invalid("A write with a producer id or in a transaction cannot have a condition. To repeat it"
-                    + " safely, give it an Idempotency-Key.");
+            return new Invalid("A write with a producer id or in a transaction cannot have a condition."
+                    + " To retry a conditional write safely, send an Idempotency-Key.");
         }
         if (condition.scope() == WriteCondition.Scope.KEY
                 && request.records().stream()
                         .anyMatch(entry -> entry.record().key().isEmpty())) {
-            return new Invalid("With the scope key, each record needs a key. Give one, or use the scope partition.");
+            return new Invalid("If the condition's scope is key, each record needs a key."
+                    + " Add a key, or set the scope to partition.");
         }
         ResultOrError<ConditionalWriteOutcome> outcome = PartitionErrorConverter.guard(
                 request.topic(),
@@ -118,8 +119,8 @@ public final class ConditionalProduceService {
                 .map(entry -> partitionOf(entry, count))
                 .collect(toSet());
         if (chosen.size() > 1) {
-            return Optional.of("The records of a write with a condition must go to one partition, but these go to "
-                    + chosen.size() + ". Send one request for each partition.");
+            return Optional.of("The records of a conditional write must all go to one partition, but these go to "
+                    + chosen.size() + " partitions. Send one request for each partition.");
         }
         int partition = chosen.iterator().next();
         if (condition.offsetOf(partition).isEmpty()) {
@@ -128,14 +129,14 @@ public final class ConditionalProduceService {
         }
         Set<Integer> listed = condition.endOffsets().keySet();
         if (!listed.stream().allMatch(topic::hasPartition)) {
-            return Optional.of("The condition has an offset for a partition that the topic lacks. Its highest partition"
-                    + " number is " + (count - 1) + ".");
+            return Optional.of("The condition has an offset for a partition that does not exist."
+                    + " The topic's highest partition number is " + (count - 1) + ".");
         }
         boolean isNamed =
                 request.records().stream().anyMatch(entry -> entry.partition().isPresent());
         if (topic.hasGrown() && !isNamed && listed.size() != 1 && listed.size() != count) {
-            return Optional.of("Partitions were added to the topic, so a key may have moved, and the offset may be of"
-                    + " another partition. Name the partition of the records, or read the key again.");
+            return Optional.of("Partitions were added to the topic, so a key may have moved, and the offset may"
+                    + " belong to another partition. Specify the partition of the records, or read the key again.");
         }
         return Optional.empty();
     }

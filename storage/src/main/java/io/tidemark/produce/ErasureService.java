@@ -157,7 +157,8 @@ public record ErasureService(
     private static ResultOrError<Long> contested() {
         return ResultOrError.failure(
                 KafkaError.REQUEST_TIMED_OUT,
-                "The tombstone has no order, because other requests kept changing the partition. Send the request again.");
+                "The tombstone was written, but the erasure request could not be stored, because"
+                        + " other requests kept changing the partition. Send the request again.");
     }
 
     private static ErasureOrders add(ErasureOrders old, Order order) {
@@ -169,8 +170,10 @@ public record ErasureService(
     private static ResultOrError<Long> full() {
         return ResultOrError.failure(
                 KafkaError.POLICY_VIOLATION,
-                "The partition has " + ErasureOrders.MAX_ORDERS + " unfinished erasures, which is the limit. An erasure"
-                        + " ends delete.retention.ms after its pass. Wait for that, or lower this config.");
+                "The partition has " + ErasureOrders.MAX_ORDERS
+                        + " unfinished erasures, which is the limit. An erasure finishes when"
+                        + " delete.retention.ms has passed since its records were removed."
+                        + " Wait for that, or lower delete.retention.ms.");
     }
 
     /** Returns the status of those of these partitions that have orders. */

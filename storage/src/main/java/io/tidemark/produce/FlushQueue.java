@@ -227,7 +227,8 @@ final class FlushQueue implements FlushSchedule.Queue {
         try {
             threads.orElseThrow().execute(this::flush);
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            LOG.warn("no thread for a flush; its batches wait for the next one, reason={}", e.toString());
+            LOG.warn(
+                    "no thread is available for a flush; its batches wait for the next flush, reason={}", e.toString());
             synchronized (this) {
                 isStarting = false;
                 uploads--;

@@ -259,7 +259,7 @@ final class GroupCommitAppender {
                     conflicts++;
                 }
             } catch (StoreUnavailableException e) {
-                LOG.debug("the store did not answer an append, partition={} effect={}", partition, e.effect());
+                LOG.debug("the store did not respond to an append, partition={} effect={}", partition, e.effect());
                 if (ThrottlingRetry.wasRefused(e)) {
                     throw e;
                 }

@@ -22,11 +22,11 @@ import java.util.function.IntFunction;
 final class PartitionRecords {
     static final KafkaErrorDetails AFTER_FAILED_PART = new KafkaErrorDetails(
             KafkaError.OPERATION_NOT_ATTEMPTED,
-            "The record was not stored, because an earlier record for its partition has failed. Send it again.");
+            "The record was not stored, because an earlier record for its partition failed. Send it again.");
 
     static final KafkaErrorDetails OTHER_RECORD_REFUSED = new KafkaErrorDetails(
             KafkaError.OPERATION_NOT_ATTEMPTED,
-            "The record was not stored, because another record of its request is refused. Send it again.");
+            "The record was not stored, because another record in the same request was rejected." + " Send it again.");
 
     private final int partition;
     private final boolean isOneBatch;

@@ -54,7 +54,8 @@ final class ProducerBatchOrderEnforcer {
 
     private static KafkaErrorDetails afterFailedBatch(KafkaError error) {
         return new KafkaErrorDetails(
-                error, "An earlier batch of this producer has failed, so this one was not appended. Send both again.");
+                error,
+                "An earlier batch from this producer failed, so this batch was not appended." + " Send both again.");
     }
 
     private QueuePosition addLast(Sender sender, PendingBatch batch) {

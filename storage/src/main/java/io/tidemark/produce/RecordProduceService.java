@@ -93,14 +93,15 @@ public final class RecordProduceService {
         if (request.producer().isPresent() && groups.size() > 1) {
             return refused(
                     request,
-                    "The records of an idempotent request must go to one partition, but these go to " + groups.size()
-                            + ". Send one request for each partition.");
+                    "The records of an idempotent request must all go to one partition, but these go to "
+                            + groups.size() + " partitions. Send one request for each partition.");
         }
         if (request.producer().isPresent() && topic.partitionCount() > 1 && request.hasRecordWithoutKeyOrPartition()) {
             return refused(
                     request,
-                    "An idempotent record needs a key or a partition. Otherwise it could go to another partition when"
-                            + " you send it again, and would not be recognised as a duplicate.");
+                    "An idempotent record needs a key or a partition."
+                            + " Otherwise it could go to another partition when you send it again, and would"
+                            + " not be recognized as a duplicate.");
         }
         List<List<Part>> partsByPartition = groups.stream()
                 .map(group -> split(request, topic, group, onInvalid))
@@ -370,7 +371,7 @@ public final class RecordProduceService {
             String name = "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition();
             if (isTooLarge(alone)) {
                 String text = name + " is too large, with " + records.get(i).payloadBytes() + " bytes" + limit
-                        + "Raise that, or leave the record out.";
+                        + "Raise that config, or omit the record.";
                 return errorOfRecord(i, KafkaError.MESSAGE_TOO_LARGE, text);
             }
             if (alone instanceof ResultOrError.Failure<ValidatedBatch> refused
@@ -381,8 +382,8 @@ public final class RecordProduceService {
         }
         String text = "Only the first " + fitting + " of the " + records.size() + " records for partition "
                 + group.partition() + " fit into one batch" + limit
-                + "Each fits alone. Send fewer: a request with an Idempotency-Key, a producer id or a condition is not"
-                + " split.";
+                + "Each record fits on its own. Send fewer records, because a request with an"
+                + " Idempotency-Key, a producer id or a condition is not split.";
         return new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, text).named(ErrorName.TOO_MANY_RECORDS);
     }
 
@@ -423,8 +424,8 @@ public final class RecordProduceService {
                         i,
                         KafkaError.MESSAGE_TOO_LARGE,
                         "the record has " + size + " bytes; the limit is " + ProduceLimits.MAX_RECORD_BYTES
-                                + ", because a larger record does not fit into an answer. Send it with a Kafka client,"
-                                + " to the Kafka port of a server."));
+                                + ", because a larger record does not fit into a response."
+                                + " Send it with a Kafka client, through a server's Kafka API."));
             }
         }
         return errors;

@@ -46,7 +46,7 @@ public final class RetentionWarnings {
             return;
         }
         if (isDue(topic.id(), nowMs)) {
-            LOG.warn("Topic {} is getting old records. {}", topic.name(), warning.get());
+            LOG.warn("Topic {} is receiving old records. {}", topic.name(), warning.get());
         }
     }
 

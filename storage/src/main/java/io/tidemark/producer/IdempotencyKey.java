@@ -25,8 +25,9 @@ public final class IdempotencyKey {
 
     public static final KafkaErrorDetails REUSED = new KafkaErrorDetails(
                     KafkaError.INVALID_REQUEST,
-                    "An earlier request with this Idempotency-Key had another number of records, and may have stored some of"
-                            + " these. Send only those that the topic lacks, with a new key.")
+                    "An earlier request with this Idempotency-Key had a different number of"
+                            + " records, and may have stored some of these records."
+                            + " Send only the records that are missing from the topic, with a new Idempotency-Key.")
             .named(ErrorName.IDEMPOTENCY_KEY_REUSED);
 
     private IdempotencyKey() {}
@@ -35,8 +36,8 @@ public final class IdempotencyKey {
     public static KafkaErrorDetails refusedRepetition(KafkaErrorDetails reason) {
         return new KafkaErrorDetails(
                         KafkaError.INVALID_REQUEST,
-                        "An earlier request with this Idempotency-Key has stored records, which may be these. This request is"
-                                + " refused: " + reason.message())
+                        "An earlier request with this Idempotency-Key stored records, possibly the"
+                                + " same ones. This request was rejected: " + reason.message())
                 .named(ErrorName.IDEMPOTENCY_KEY_HAS_RECORDS);
     }
 

@@ -48,7 +48,8 @@ public final class SequenceRules {
             return refused(
                     KafkaError.INVALID_PRODUCER_EPOCH,
                     "Producer " + idAndSequence.producerId() + " sent epoch " + idAndSequence.producerEpoch()
-                            + ", but the partition has batches of a later one. A newer instance of this producer is active.");
+                            + ", but the partition has batches with a later epoch."
+                            + " A newer instance of this producer is active.");
         }
         if (idAndSequence.producerEpoch() > state.epoch()) {
             return idAndSequence.baseSequence() == 0 ? new Verdict.Next(List.of(), next) : gap(idAndSequence, 0);

@@ -40,20 +40,21 @@ public record Acknowledgements(List<Acknowledgement> all, Optional<Duration> loc
     ResultOrError<Acknowledgements> checked(GroupConfig config) {
         if (all.size() > MAX_ACKNOWLEDGEMENTS
                 || all.stream().map(Acknowledgement::lock).distinct().count() > MAX_LOCKS) {
-            return invalid("A request can have " + MAX_ACKNOWLEDGEMENTS + " acknowledgements of " + MAX_LOCKS
-                    + " locks. Send several requests.");
+            return invalid("A request can have at most " + MAX_ACKNOWLEDGEMENTS + " acknowledgements and " + MAX_LOCKS
+                    + " locks. Split it into several requests.");
         }
         if (lockTime.filter(time -> time.compareTo(MIN_LOCK_TIME) < 0 || time.compareTo(MAX_LOCK_TIME) > 0)
                 .isPresent()) {
-            return invalid("A lock can last from one second to one hour.");
+            return invalid("The lock duration must be between one second and one hour.");
         }
         for (Acknowledgement each : all) {
             RecordLock lock = each.lock();
             if (each.offsets()
                     .filter(named -> named.isEmpty() || !named.stream().allMatch(lock::covers))
                     .isPresent()) {
-                return invalid("A lock has the offsets " + lock.first() + " to " + lock.last() + " of partition "
-                        + lock.partition() + ". Name one or more of these, or leave out the offsets to mean all.");
+                return invalid("The lock covers offsets " + lock.first() + " to " + lock.last() + " of partition "
+                        + lock.partition()
+                        + ". Specify one or more of these offsets, or omit the offsets to select all of them.");
             }
             if (each.type() == Acknowledgement.Type.RENEW && !config.allowsRenewal()) {
                 return invalid("Locks cannot be renewed, because the group has "

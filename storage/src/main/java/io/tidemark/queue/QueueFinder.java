@@ -71,13 +71,13 @@ record QueueFinder(
                             .then(request);
                 } catch (StaleQueueException e) {
                     LOG.atLevel(attempt == MAX_ATTEMPTS ? Level.WARN : Level.DEBUG)
-                            .log("items do not fit the {}, reason={}", name, e.getMessage());
+                            .log("the stored items do not match the {}, reason={}", name, e.getMessage());
                 }
             }
             return ResultOrError.failure(
                     KafkaError.KAFKA_STORAGE_ERROR,
-                    "The " + name + " keeps changing, or a partition is damaged. Try again. If the error stays, the log"
-                            + " of the service has the details.");
+                    "The " + name + " keeps changing, or a partition is damaged. Try again."
+                            + " If the error persists, see the service's log for details.");
         });
     }
 

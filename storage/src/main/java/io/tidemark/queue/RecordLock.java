@@ -40,7 +40,7 @@ public record RecordLock(int partition, long epoch, LeaseToken token, long first
                 .map(ResultOrError::of)
                 .orElseGet(() -> ResultOrError.failure(
                         KafkaError.INVALID_REQUEST,
-                        "A lock is incomplete or changed, or does not belong to the " + queue + ". Send the " + LENGTH
+                        "A lock is truncated or modified, or does not belong to the " + queue + ". Send the " + LENGTH
                                 + " characters that came with the record. Nothing was acknowledged."));
     }
 

@@ -168,7 +168,7 @@ final class ShareStore {
         throw new StoreUnavailableException(
                 StoreUnavailableException.Effect.NONE,
                 StoreUnavailableException.Kind.THROTTLED,
-                "too many workers change partition " + seen.number() + " of the "
+                "too many workers are changing partition " + seen.number() + " of the "
                         + seen.queue().name());
     }
 

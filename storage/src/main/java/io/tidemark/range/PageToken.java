@@ -70,16 +70,16 @@ final class PageToken {
         try {
             ByteBuffer buffer = checked(Bytes.wrap(Base64.getUrlDecoder().decode(token)));
             if (!new UUID(buffer.getLong(), buffer.getLong()).equals(topic.id().value())) {
-                return refuse("is for another topic, or this topic was deleted and created again");
+                return refuse("is for another topic, or this topic was deleted and recreated");
             }
             if (buffer.getInt() != hash) {
-                return refuse("is for another query. Only the size of a page may change during a read");
+                return refuse("is for another query. Only the page size may change during a read");
             }
             return ResultOrError.of(progress.apply(buffer));
         } catch (RestoredLogException e) {
             return e.refusal();
         } catch (IllegalArgumentException | BufferUnderflowException | UnreadableItemException e) {
-            return refuse("is damaged or incomplete. Send it exactly as the last page gave it");
+            return refuse("is damaged or incomplete. Send it exactly as the previous page returned it");
         }
     }
 
@@ -113,7 +113,7 @@ final class PageToken {
     }
 
     private static <T> ResultOrError<T> refuse(String reason) {
-        return refusal("The page token " + reason + ". Leave it out to start again.");
+        return refusal("The page token " + reason + ". Omit it to start again.");
     }
 
     static <T> ResultOrError<T> refusal(String message) {

@@ -17,7 +17,7 @@ public record RangeQuery(
         Optional<Aggregation> aggregation) {
     public RangeQuery {
         if (follows && order == Order.NEWEST) {
-            throw new IllegalArgumentException("a read backwards cannot follow new records");
+            throw new IllegalArgumentException("a backward read cannot follow new records");
         }
     }
 

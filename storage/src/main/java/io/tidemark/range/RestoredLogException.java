@@ -7,8 +7,9 @@ final class RestoredLogException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     RestoredLogException(String place) {
-        super("The cursor or page token is above the log's end: it reaches " + place + ". The log was probably restored"
-                + " from a backup. Leave it out, and start again at a time before the backup.");
+        super("The cursor or page token is beyond the end of the log: it refers to " + place
+                + ". The log was probably restored from a backup."
+                + " Omit the cursor or token, and start again at a time before the backup.");
     }
 
     <T> ResultOrError<T> refusal() {

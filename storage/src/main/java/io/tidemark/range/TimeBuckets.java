@@ -35,9 +35,9 @@ public sealed interface TimeBuckets extends Bucketing permits CalendarBuckets, C
         if (edges.length - 1 > Histogram.MAX_BUCKETS) {
             return ResultOrError.failure(
                     KafkaError.INVALID_REQUEST,
-                    "A histogram can have " + Histogram.MAX_BUCKETS + " buckets, but there are more from "
+                    "A histogram can have at most " + Histogram.MAX_BUCKETS + " buckets, but the range from "
                             + Instant.ofEpochMilli(fromMs) + " to " + Instant.ofEpochMilli(toMs)
-                            + ". Choose a larger unit, or a shorter range.");
+                            + " needs more. Choose a larger unit, or a shorter range.");
         }
         return ResultOrError.of(new BucketCounts(edges));
     }

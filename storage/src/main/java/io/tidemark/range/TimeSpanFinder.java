@@ -83,7 +83,7 @@ final class TimeSpanFinder {
                         accept(record.timestampMs());
                         return !budget.isOutOfCpuTime();
                     })) {
-                CpuBudget.check("Give the time at which the histogram begins.");
+                CpuBudget.check("Specify the start time of the histogram.");
             }
             budget.spend(unread.range().sizeBytes());
             readBytes += unread.range().sizeBytes();

@@ -71,7 +71,7 @@ final class BatchHeaderValidator {
                     + " and base sequence " + header.baseSequence() + "; both must be 0 or higher");
         }
         if (header.isTransactional() && !header.hasProducerId()) {
-            return invalid("a transactional batch needs a producer id; ask for one with InitProducerId");
+            return invalid("a transactional batch needs a producer id; request one with InitProducerId");
         }
         return ResultOrError.of(batch);
     }

@@ -100,7 +100,7 @@ final class BatchRecordsValidator {
             errors.add(
                     index,
                     KafkaError.INVALID_RECORD,
-                    "a record above " + (ValueCheck.MAX_RECORD_BYTES >> 20) + " MiB, or with more than "
+                    "a record larger than " + (ValueCheck.MAX_RECORD_BYTES >> 20) + " MiB, or with more than "
                             + RecordReader.MAX_HEADERS + " headers, cannot be validated");
             return;
         }
@@ -128,10 +128,9 @@ final class BatchRecordsValidator {
     }
 
     private String outOfRange(long timestampMs) {
-        return "timestamp " + Instant.ofEpochMilli(timestampMs) + " is out of range: now is "
-                + Instant.ofEpochMilli(nowMs) + "; limits of the topic: "
-                + limit(rules.timestampBeforeMaxMs()) + " before now, " + limit(rules.timestampAfterMaxMs())
-                + " after now";
+        return "timestamp " + Instant.ofEpochMilli(timestampMs) + " is out of range: the current time is "
+                + Instant.ofEpochMilli(nowMs) + ", and the topic's limits are " + limit(rules.timestampBeforeMaxMs())
+                + " before now, " + limit(rules.timestampAfterMaxMs()) + " after now";
     }
 
     private static String limit(long maxMs) {

@@ -170,7 +170,7 @@ public final class RegistryStore {
             throw new StoreUnavailableException(
                     StoreUnavailableException.Effect.UNKNOWN,
                     StoreUnavailableException.Kind.THROTTLED,
-                    "too many processes change " + key.sortKey() + " at the same time");
+                    "too many processes are changing " + key.sortKey() + " at the same time");
         }
         environment.sleeper().sleep(BACKOFF.pause(attempt, environment.random()));
         return false;

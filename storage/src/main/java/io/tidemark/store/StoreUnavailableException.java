@@ -20,11 +20,12 @@ public final class StoreUnavailableException extends RuntimeException {
         /** The store or the network does not answer. This is temporary. */
         OUTAGE("The store could not be reached. Try again in a moment."),
         /** The store is throttling requests. This is temporary. */
-        THROTTLED("The store has too many requests. Try again in a moment."),
+        THROTTLED("The store is throttling requests. Try again in a moment."),
         /** The local disk on which the store keeps its data is full or broken. */
-        DISK("The disk of the service is full or failed. Free some space on it, then try again."),
+        DISK("The service's disk is full or has failed. Free some space on it, then try again."),
         /** The store keeps its data in memory, and the memory is full. */
-        MEMORY("The memory of the service is full. Delete topics, or start it with a data directory. Then try again."),
+        MEMORY("The service's memory is full. Delete topics, or start the service with a data directory."
+                + " Then try again."),
         /** The service has no valid AWS credentials, or lacks a permission that the call needs. */
         DENIED("The store denied access to the service. An operator can find the missing permission in the log."),
         /**

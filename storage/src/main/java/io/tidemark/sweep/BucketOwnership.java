@@ -182,20 +182,21 @@ public final class BucketOwnership {
 
     private String describe(BucketMark mark) {
         if (mark.tableName().isEmpty()) {
-            return "an unknown table, whose mark is damaged";
+            return "an unknown table (the ownership marker is damaged)";
         }
-        return (mark.tableName().equals(name()) ? "an earlier table with the name " : "the table ") + mark.tableName();
+        return (mark.tableName().equals(name()) ? "an earlier table named " : "the table ") + mark.tableName();
     }
 
     private IllegalStateException refusal(Optional<BucketMark> mark) {
-        return new IllegalStateException(
-                "The bucket belongs to "
-                        + mark.map(this::describe).orElse("an unknown table, whose objects it has")
-                        + ", and not to this table, " + name()
-                        + ". So maintenance only ends transactions. The other table's maintenance can delete this table's writes"
-                        + " of more than 4,000 bytes. Correct the name of the table or the bucket. Or, if this table replaces the"
-                        + " other one, run `tidemark adopt-bucket --table " + name()
-                        + " --bucket BUCKET`. A restored table needs `tidemark repair` before that; see docs/backup-and-restore.md.");
+        return new IllegalStateException("The bucket belongs to "
+                + mark.map(this::describe).orElse("an unknown table, whose objects it contains")
+                + ", and not to this DynamoDB table, " + name()
+                + ". Maintenance therefore does nothing except end transactions, and the other"
+                + " table's maintenance can delete this table's writes of more than 4,000 bytes."
+                + " Correct the table name or the bucket name."
+                + " If this table replaces the other one, run `tidemark adopt-bucket --table " + name()
+                + " --bucket BUCKET` instead. For a restored table, run `tidemark repair` first; see"
+                + " docs/backup-and-restore.md.");
     }
 
     private boolean hasObjectsOfALog(String prefix) {

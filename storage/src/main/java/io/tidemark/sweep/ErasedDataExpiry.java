@@ -106,7 +106,10 @@ record ErasedDataExpiry(ItemStore items, RuntimeEnvironment environment, Instant
             try {
                 action.accept(entry.key(), entry.item());
             } catch (UnreadableItemException e) {
-                LOG.warn("cannot check an item for an old error text, item={} reason={}", entry.key(), e.getMessage());
+                LOG.warn(
+                        "cannot check an item for an expired error message, item={} reason={}",
+                        entry.key(),
+                        e.getMessage());
             }
         });
     }

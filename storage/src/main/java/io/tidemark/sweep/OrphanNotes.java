@@ -64,7 +64,11 @@ public final class OrphanNotes {
                 }
             }
         } catch (UnreadableItemException e) {
-            LOG.warn("orphans are noted again, key={} reason={}", entry.key(), e.getMessage());
+            LOG.warn(
+                    "cannot read the sweep's notes, so the grace period of their orphans starts again,"
+                            + " key={} reason={}",
+                    entry.key(),
+                    e.getMessage());
         }
     }
 

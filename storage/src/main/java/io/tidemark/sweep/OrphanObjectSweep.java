@@ -79,7 +79,7 @@ public final class OrphanObjectSweep {
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, Duration grace, int maxIds) {
         if (grace.compareTo(MIN_GRACE) < 0) {
             throw new IllegalArgumentException(
-                    "The grace period of the sweep is " + grace + "; it must be " + MIN_GRACE + " or more.");
+                    "The sweep's grace period is " + grace + ", but must be at least " + MIN_GRACE + ".");
         }
         this.objects = objects;
         this.items = items;
@@ -152,7 +152,7 @@ public final class OrphanObjectSweep {
         try {
             claim.release(items);
         } catch (StoreUnavailableException e) {
-            LOG.warn("the sweep stays claimed, until={} reason={}", claim.until(), e.getMessage());
+            LOG.warn("cannot release the claim on the sweep, until={} reason={}", claim.until(), e.getMessage());
         }
     }
 
@@ -241,7 +241,7 @@ public final class OrphanObjectSweep {
                     // Time ran out before all partitions were read, so it is unknown which objects are unused. The next
                     // maintenance run reads all partitions again.
                     LOG.warn(
-                            "no time to read all partitions, so the sweep deletes nothing, partitions={}",
+                            "not enough time to read all partitions, so the sweep deletes nothing," + " partitions={}",
                             partitionsRead);
                     break;
                 }

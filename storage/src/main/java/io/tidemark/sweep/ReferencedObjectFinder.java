@@ -232,9 +232,11 @@ final class ReferencedObjectFinder {
                 .anyMatch(range -> ItemIterator.first(items, range).isPresent());
         if (hasItems) {
             throw new IllegalStateException("topic " + topic.name() + " has no head item for partition " + headless
-                    + ". Run `tidemark audit`. If you had deleted this topic, delete it again.");
+                    + ". Run `tidemark audit`. If you already deleted this topic, delete it again.");
         }
-        LOG.warn("the sweep passes over a topic whose partitions have no items; delete it, topic={}", topic.name());
+        LOG.warn(
+                "the sweep is skipping a topic whose partitions have no items; delete the topic, topic={}",
+                topic.name());
     }
 
     private boolean exists(Topic topic) {

@@ -184,8 +184,8 @@ public final class TableRegistry {
         String owner = table.topic().equals(topic.name())
                 ? "an earlier topic with the same name"
                 : "the topic " + table.topic();
-        return "The table " + table.name() + " holds the rows of " + owner + ". To start a new table, run `tidemark"
-                + " tables drop " + table.topic() + "`.";
+        return "The Iceberg table " + table.name() + " holds the rows of " + owner
+                + ". To start a new table, run `tidemark tables drop " + table.topic() + "`.";
     }
 
     private Optional<StoredTable> register(Topic topic) {

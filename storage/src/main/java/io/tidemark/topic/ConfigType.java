@@ -178,7 +178,7 @@ public interface ConfigType {
 
         @Override
         public String expected() {
-            return "a list, which may be empty, of "
+            return "a possibly empty list of "
                     + String.join(", ", words.stream().sorted().toList());
         }
     }

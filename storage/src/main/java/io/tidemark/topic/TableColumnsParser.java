@@ -82,17 +82,20 @@ final class TableColumnsParser {
     private static ResultOrError<TableColumn> column(String text) {
         Matcher column = COLUMN.matcher(text);
         if (!column.matches()) {
-            return invalid("'" + ConfigType.shown(text) + "' is no column. Write a name, a type and perhaps a path,"
-                    + " with commas between the columns: id long, city string /to/city");
+            return invalid("'" + ConfigType.shown(text)
+                    + "' is not a valid column declaration. Specify a name, a type and an optional path, and"
+                    + " separate columns with commas: id long, city string /to/city");
         }
         String name = column.group("name");
         if (!NAME.matcher(name).matches()) {
-            return invalid("'" + ConfigType.shown(name) + "' is no valid name. Use up to 128 of a-z, 0-9 and _, and"
-                    + " begin with a letter. A path can name a field with other characters: city string /City");
+            return invalid("'" + ConfigType.shown(name)
+                    + "' is not a valid column name. Use up to 128 characters from a-z, 0-9 and _, starting"
+                    + " with a letter. To select a field whose name has other characters, add a path: city"
+                    + " string /City");
         }
         if (name.startsWith(RESERVED_PREFIX)) {
-            return invalid("The name " + name + " begins with " + RESERVED_PREFIX + ", which is only for the columns"
-                    + " that every table has.");
+            return invalid("The name " + name + " begins with " + RESERVED_PREFIX
+                    + ", which is reserved for the built-in columns.");
         }
         return pointer(name, Optional.ofNullable(column.group("path")))
                 .then(pointer -> typed(name, column.group("type"), Optional.ofNullable(column.group("size")), pointer));
@@ -125,8 +128,8 @@ final class TableColumnsParser {
                 return ResultOrError.of(new TableColumn(name, TableColumn.Type.DECIMAL, precision, scale, pointer));
             }
         }
-        return invalid("The column " + name + " needs a type such as decimal(18,2): 1 to " + MAX_PRECISION
-                + " digits, and how many of them follow the decimal point.");
+        return invalid("The column " + name + " needs a type such as decimal(18,2), with a precision of 1 to "
+                + MAX_PRECISION + " digits and a scale, which is the number of digits after the decimal point.");
     }
 
     private static ResultOrError<TableColumn> timestamp(String name, String zone, String pointer) {
@@ -134,8 +137,8 @@ final class TableColumnsParser {
             return ResultOrError.of(new TableColumn(
                     name, TableColumn.Type.TIMESTAMP, 0, 0, pointer, Optional.of(ZoneNames.find(zone))));
         } catch (DateTimeException e) {
-            return invalid("The column " + name + " has the unknown zone '" + ConfigType.shown(zone)
-                    + "'. Write it like timestamp(UTC), timestamp(Europe/Berlin) or timestamp(+02:00).");
+            return invalid("The column " + name + " has the unknown time zone '" + ConfigType.shown(zone)
+                    + "'. Use a form such as timestamp(UTC), timestamp(Europe/Berlin) or timestamp(+02:00).");
         }
     }
 

@@ -113,8 +113,8 @@ public final class TopicConfig {
             chars += override.getValue().length();
         }
         if (chars > MAX_OVERRIDES_CHARS) {
-            return invalid("All config values of a topic together may have at most " + MAX_OVERRIDES_CHARS
-                    + " characters, but these have " + chars + ".");
+            return invalid("A topic's config values may have at most " + MAX_OVERRIDES_CHARS
+                    + " characters in total, but these have " + chars + ".");
         }
         return consistent(new TopicConfig(overrides, defaults, normalized));
     }
@@ -140,7 +140,7 @@ public final class TopicConfig {
             if (!names.add(change.name())) {
                 return ResultOrError.failure(
                         KafkaError.INVALID_REQUEST,
-                        "The config " + ConfigType.shown(change.name()) + " is changed twice.");
+                        "The config " + ConfigType.shown(change.name()) + " appears more than once in the request.");
             }
             if (TopicConfigKeys.find(change.name()).isEmpty()) {
                 return unknown(change.name());
@@ -408,13 +408,12 @@ public final class TopicConfig {
     private static ResultOrError<TopicConfig> consistent(TopicConfig config) {
         if (config.minCompactionLag().compareTo(config.maxCompactionLag()) > 0) {
             return invalid("min.compaction.lag.ms (" + config.minCompactionLag().toMillis()
-                    + ") must not be above max.compaction.lag.ms ("
+                    + ") must not be greater than max.compaction.lag.ms ("
                     + config.maxCompactionLag().toMillis() + ").");
         }
         if (Boolean.parseBoolean(config.value(TopicConfigKeys.REMOTE_STORAGE_ENABLE))) {
-            return invalid(
-                    "remote.storage.enable must be false: every segment is in object storage already, so there is"
-                            + " no second tier.");
+            return invalid("remote.storage.enable must be false: every segment is already in object"
+                    + " storage, so there is no second tier.");
         }
         return ResultOrError.of(config);
     }

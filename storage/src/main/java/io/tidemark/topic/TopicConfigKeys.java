@@ -97,37 +97,39 @@ public final class TopicConfigKeys {
     static final TopicConfigKey DELETE_PROTECTION =
             ownFlag(TopicConfig.DELETE_PROTECTION, "The topic cannot be deleted.");
     static final TopicConfigKey KEY_INDEX =
-            ownFlag(TopicConfig.KEY_INDEX, "Keeps an index, so that a read by key needs no scan.");
-    static final TopicConfigKey SCHEMA_VALIDATE =
-            ownFlag(TopicConfig.SCHEMA_VALIDATE, "Each value must fit a live version of the subject TOPIC-value.");
+            ownFlag(TopicConfig.KEY_INDEX, "Maintains a key index, so that reads by key do not need a scan.");
+    static final TopicConfigKey SCHEMA_VALIDATE = ownFlag(
+            TopicConfig.SCHEMA_VALIDATE,
+            "Each value must conform to a schema version of the subject TOPIC-value that has not" + " been deleted.");
     static final TopicConfigKey SEGMENT_COMPRESSION = define(
             TopicConfig.SEGMENT_COMPRESSION,
             new Choice(List.of(SegmentCompression.NONE.configValue(), SegmentCompression.ZSTD.configValue())),
             SegmentCompression.NONE.configValue(),
             Effect.OTHER,
-            Optional.of("How future segments are stored. Clients get the same batches in both cases."));
+            Optional.of("How new segments are stored. Clients receive the same batches with either setting."));
     static final TopicConfigKey TABLE_ENABLE =
             ownFlag(TopicConfig.TABLE_ENABLE, "Copies the committed records into an Iceberg table.");
     static final TopicConfigKey TABLE_SCHEMA =
-            ownFlag(TopicConfig.TABLE_SCHEMA, "Adds columns from the schemas of keys and values to the table.");
+            ownFlag(TopicConfig.TABLE_SCHEMA, "Adds columns to the Iceberg table from the key and value schemas.");
     static final TopicConfigKey TABLE_COLUMNS = define(
             TopicConfig.TABLE_COLUMNS,
             new Columns(),
             "",
             Effect.OTHER,
-            Optional.of("The table's typed columns, such as id long, city string /to/city."));
+            Optional.of("The Iceberg table's typed columns, such as id long, city string /to/city."));
     static final TopicConfigKey TABLE_MAX_HOLD_MS = define(
             TopicConfig.TABLE_MAX_HOLD_MS,
             WholeNumber.int64(-1),
             "604800000",
             Effect.HOLDS_FOR_TABLE,
-            Optional.of("How long retention and compaction wait for the table. 0 never waits, and -1 means no limit."));
+            Optional.of("How long retention and compaction wait for records to be copied to the Iceberg table."
+                    + " 0 never waits, and -1 means no limit."));
     static final TopicConfigKey TABLE_RETENTION_MS = define(
             TopicConfig.TABLE_RETENTION_MS,
             WholeNumber.int64(-1),
             "-1",
             Effect.EXPIRES_ROWS,
-            Optional.of("The table's rows expire at this age. -1 keeps them."));
+            Optional.of("The age at which rows of the Iceberg table expire. -1 keeps them forever."));
 
     private TopicConfigKeys() {}
 

@@ -29,7 +29,7 @@ final class InitProducerIdDecider {
     static Optional<KafkaErrorDetails> validate(InitProducerIdParameters request, Duration maxTimeout) {
         if (request.producerId().isPresent() != request.producerEpoch().isPresent()) {
             return Optional.of(new KafkaErrorDetails(
-                    KafkaError.INVALID_REQUEST, "Give both a producer id and a producer epoch, or neither of them."));
+                    KafkaError.INVALID_REQUEST, "Specify both a producer id and a producer epoch, or neither."));
         }
         Duration timeout = request.timeout();
         if (request.transactionalId().isPresent()

@@ -154,7 +154,7 @@ public final class TransactionMarkerWriter {
                     throw new StoreUnavailableException(
                             Effect.UNKNOWN,
                             "transaction " + plan.transaction() + " has not ended in partition " + partition + " after "
-                                    + MAX_TRIES + " tries");
+                                    + MAX_TRIES + " attempts");
                 }
                 step = performOrRestart(step, tries);
             }
@@ -172,7 +172,7 @@ public final class TransactionMarkerWriter {
                     throw e;
                 }
                 LOG.debug(
-                        "no reply while ending a transaction, partition={} transaction={} effect={}",
+                        "no response while ending a transaction, partition={} transaction={} effect={}",
                         partition,
                         plan.transaction(),
                         e.effect());

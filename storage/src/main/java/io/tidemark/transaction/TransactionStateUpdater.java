@@ -27,7 +27,7 @@ final class TransactionStateUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionStateUpdater.class);
 
     private static final KafkaErrorDetails TOO_LATE = new KafkaErrorDetails(
-            KafkaError.COORDINATOR_NOT_AVAILABLE, "The request waited too long and has no effect. Send it again.");
+            KafkaError.COORDINATOR_NOT_AVAILABLE, "The request waited too long and had no effect. Send it again.");
 
     private final TransactionStateStore store;
     private final TransactionFinalizer completion;

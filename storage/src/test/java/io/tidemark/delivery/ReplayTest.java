@@ -175,7 +175,7 @@ final class ReplayTest {
         assertThat(subscriptions
                         .replay(TOPIC, NAME, new Replay.Selection(0, 200, ""), /* restarts= */ false)
                         .toString())
-                .contains("has not ended");
+                .contains("is still running");
         env.deliver();
         replay();
         env.deliver();
@@ -446,7 +446,7 @@ final class ReplayTest {
         assertThat(subscriptions
                         .replay(TOPIC, NAME, RANGE, /* restarts= */ false)
                         .toString())
-                .contains("another subscription has it");
+                .contains("another subscription already uses it");
         value(subscriptions.pause(TOPIC, NAME));
         value(subscriptions.delete(TOPIC, NAME));
 

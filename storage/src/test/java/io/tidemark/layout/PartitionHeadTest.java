@@ -115,7 +115,7 @@ final class PartitionHeadTest {
     void headWithOldFormatVersion1IsRejected() {
         assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(1))))
                 .isInstanceOf(UnreadableItemException.class)
-                .hasMessageContaining("of an earlier release")
+                .hasMessageContaining("from an earlier release")
                 .hasMessageContaining("run `tidemark migrate`");
     }
 

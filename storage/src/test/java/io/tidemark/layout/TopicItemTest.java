@@ -112,7 +112,7 @@ final class TopicItemTest {
                 .hasMessageContaining("'nope'");
         assertThatThrownBy(() -> TopicItem.decode(golden.key(), noText))
                 .isInstanceOf(UnreadableItemException.class)
-                .hasMessageContaining("a map of texts");
+                .hasMessageContaining("a map of strings");
     }
 
     @Test

@@ -322,7 +322,8 @@ final class KeyIndexRulesTest {
 
         assertThat(log.audit().findings())
                 .extracting(AuditFinding::detail)
-                .containsExactly("the index lacks the key at offset 0", "the index lacks the key at offset 1");
+                .containsExactly(
+                        "the index is missing the key at offset 0", "the index is missing the key at offset 1");
     }
 
     /** Memory for three entries makes many small steps, across a multiple of 2^24. */

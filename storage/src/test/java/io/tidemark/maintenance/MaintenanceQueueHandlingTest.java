@@ -113,8 +113,8 @@ final class MaintenanceQueueHandlingTest {
 
         assertThat(report.failed())
                 .singleElement()
-                .satisfies(failed ->
-                        assertThat(failed.reason()).isEqualTo("shard " + shard.substring(2) + " of the queue: down"));
+                .satisfies(failed -> assertThat(failed.reason())
+                        .isEqualTo("shard " + shard.substring(2) + " of the maintenance queue: down"));
         assertThat(report.done()).containsEntry(MaintenanceStepName.SEAL, PARTITIONS - (int) inShard);
     }
 

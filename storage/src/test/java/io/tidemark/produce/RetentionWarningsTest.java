@@ -49,7 +49,7 @@ class RetentionWarningsTest {
 
             assertThat(log.lines(Level.WARNING))
                     .allMatch(line -> line.contains("Set retention.ms to -1"))
-                    .extracting(line -> line.substring(0, line.indexOf(" is getting")))
+                    .extracting(line -> line.substring(0, line.indexOf(" is receiving")))
                     .containsExactly("WARNING Topic a", "WARNING Topic b", "WARNING Topic a");
         }
     }

@@ -176,7 +176,9 @@ final class SplitRequestTest {
                 .isNotEmpty()
                 .allSatisfy(result -> assertThat(result)
                         .asString()
-                        .contains("message=Only the first 3 ", "max.message.bytes is 1000. Each fits alone."));
+                        .contains(
+                                "message=Only the first 3 ",
+                                "max.message.bytes is 1000. Each record fits on its own."));
     }
 
     @Test

@@ -70,7 +70,7 @@ final class ThrottledAppendTest {
         assertThat(env.now()).isBetween(deadline.minusSeconds(1), deadline);
         assertThat(result).isInstanceOfSatisfying(ResultOrError.Failure.class, failure -> {
             assertThat(failure.details().error()).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
-            assertThat(failure.details().message()).contains("too many requests");
+            assertThat(failure.details().message()).contains("is throttling requests");
         });
         assertThat(env.head(0).offsets().high()).isZero();
     }

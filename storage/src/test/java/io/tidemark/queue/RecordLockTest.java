@@ -116,9 +116,9 @@ final class RecordLockTest {
                 .toArray(Acknowledgement[]::new);
         Map<String, Acknowledgements> bad = Map.of(
                 "offsets 0 to 2", all(valid, say(REJECT, got, 3L)),
-                "Name one or more", all(new Acknowledgement(valid.lock(), ACCEPT, Optional.of(Set.of()))),
+                "Specify one or more", all(new Acknowledgement(valid.lock(), ACCEPT, Optional.of(Set.of()))),
                 "cannot be renewed", all(valid, say(RENEW, got)),
-                "of 20 locks", all(manyLocks),
+                "and 20 locks", all(manyLocks),
                 "500 acknowledgements", new Acknowledgements(Collections.nCopies(501, valid), Optional.empty()),
                 "one second", new Acknowledgements(List.of(valid), Optional.of(Duration.ofMillis(999))),
                 "one hour", new Acknowledgements(List.of(valid), Optional.of(Duration.ofMillis(3_600_001))));

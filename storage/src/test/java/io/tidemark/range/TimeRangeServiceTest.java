@@ -307,7 +307,7 @@ class TimeRangeServiceTest {
         log.writer.topics().delete(log.topic.name());
         assertThat(refusal(all, token)).contains("no topic events");
         log.create("events", 2, Map.of());
-        assertThat(refusal(all, token)).contains("created again");
+        assertThat(refusal(all, token)).contains("recreated");
     }
 
     @Test

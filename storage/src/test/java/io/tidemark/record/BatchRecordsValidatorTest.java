@@ -80,8 +80,9 @@ class BatchRecordsValidatorTest {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 4_070_908_800_000L).build();
 
         assertThat(lenient().within(Long.MAX_VALUE, 60).rejects(raw).message())
-                .endsWith("timestamp 2099-01-01T00:00:00Z is out of range: now is " + Instant.ofEpochMilli(NOW_MS)
-                        + "; limits of the topic: no limit before now, 60 ms after now");
+                .endsWith("timestamp 2099-01-01T00:00:00Z is out of range: the current time is "
+                        + Instant.ofEpochMilli(NOW_MS)
+                        + ", and the topic's limits are no limit before now, 60 ms after now");
     }
 
     @Test

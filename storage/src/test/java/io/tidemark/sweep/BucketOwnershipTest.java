@@ -111,7 +111,7 @@ final class BucketOwnershipTest {
             MaintenanceReport report = process.maintain(request);
             assertThat(report.failed()).hasSize(1);
             assertThat(report.failed().get(0).reason())
-                    .contains("belongs to " + owner, "adopt-bucket", "`tidemark repair` before that", "4,000 bytes");
+                    .contains("belongs to " + owner, "adopt-bucket", "`tidemark repair` first", "4,000 bytes");
             assertThat(report.done().keySet()).isSubsetOf(MaintenanceStepName.END_TRANSACTIONS);
         }
         assertThat(bucket.list("", "", 1_000)).isEqualTo(before);
@@ -123,9 +123,9 @@ final class BucketOwnershipTest {
         ItemStore restored = restored();
         writeAndMaintain(2);
 
-        assertRefused(open(empty("typo")), "the table live, and not to this table, typo");
-        assertRefused(open(restored), "the table live, and not to this table, restored");
-        assertRefused(open(empty("live")), "an earlier table with the name live");
+        assertRefused(open(empty("typo")), "the table live, and not to this DynamoDB table, typo");
+        assertRefused(open(restored), "the table live, and not to this DynamoDB table, restored");
+        assertRefused(open(empty("live")), "an earlier table named live");
     }
 
     @Test

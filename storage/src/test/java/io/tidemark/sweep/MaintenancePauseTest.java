@@ -294,7 +294,8 @@ final class MaintenancePauseTest {
 
         for (AuditScope scope : List.of(AuditScope.quick(), new AuditScope(false, DAY, Set.of(topic.name())))) {
             assertThat(audit(scope).text())
-                    .endsWith("paused    maintenance only ends transactions until " + until + "\nfindings  none\n");
+                    .endsWith("paused    maintenance does nothing except end transactions until " + until
+                            + "\nfindings  none\n");
         }
     }
 }

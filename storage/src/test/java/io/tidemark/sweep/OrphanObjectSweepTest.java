@@ -171,7 +171,7 @@ final class OrphanObjectSweepTest {
         assertThatThrownBy(
                         () -> new OrphanObjectSweep(env.objects(), env.items(), env.environment(), HOUR.minus(MILLI)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("PT1H or more");
+                .hasMessageContaining("at least PT1H");
         OrphanObjectSweep patient =
                 new OrphanObjectSweep(env.objects(), env.items(), env.environment(), HOUR.plus(MILLI));
         String kept = env.smallGarbage(HOUR.plus(MILLI));

@@ -47,7 +47,8 @@ final class TablesTest {
         value(alter(set(TABLE_COLUMNS, "id long, at timestamp /a/b, n long")));
 
         assertRefused(
-                alter(set(TABLE_COLUMNS, "id long, at timestamp(Mars/Base) /a/b, n long")), "unknown zone 'Mars/Base'");
+                alter(set(TABLE_COLUMNS, "id long, at timestamp(Mars/Base) /a/b, n long")),
+                "unknown time zone 'Mars/Base'");
         value(alter(set(TABLE_COLUMNS, "id long, at timestamp( europe/berlin ) /a/b, n long")));
 
         assertThat(status().columns()).hasToString("id long, at timestamp(Europe/Berlin) /a/b, n long");
@@ -157,7 +158,8 @@ final class TablesTest {
         assertThat(log.tableAdmin().list(topic -> true)).containsExactly(status());
         assertThat(status().state()).isEqualTo(State.ACTIVE);
         assertRefused(
-                log.topics().alterConfigs(rival, List.of(set(TABLE_ENABLE, "true"))), "taken by the topic eu-orders");
+                log.topics().alterConfigs(rival, List.of(set(TABLE_ENABLE, "true"))),
+                "already used by the topic eu-orders");
     }
 
     @Test

@@ -34,10 +34,10 @@ final class TableColumnsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        id                    | is no column
-        id long,              | is no column
-        ID long               | is no valid name
-        1st long              | is no valid name
+        id                    | is not a valid column declaration
+        id long,              | is not a valid column declaration
+        ID long               | is not a valid column name
+        1st long              | is not a valid column name
         kafka_key string      | begins with kafka_
         id long, id string    | declared twice
         id int                | unknown type 'int'

@@ -37,7 +37,7 @@ class FullMemoryIT {
                 for (int i = 0; i < 3; i++) {
                     assertThat(firstFailure(producer))
                             .isInstanceOf(RetriableException.class)
-                            .hasMessageContaining("memory of the service is full");
+                            .hasMessageContaining("service's memory is full");
                 }
             }
             assertThat(readFirst(address)).isEqualTo(RECORD.value());

@@ -201,10 +201,11 @@ abstract class ConditionalWriteRoutesTest {
                 ANN + " | {'scope':'key','end_offsets':[{'partition_id':0,'offset':0},{'partition_id':0,'offset':1}]}"
                         + " | the same as in an earlier entry",
                 ANN + " | {'scope':'key','end_offsets':[{'partition_id':0,'offset':0},{'partition_id':2,'offset':0}]}"
-                        + " | that the topic lacks",
+                        + " | a partition that does not exist",
                 ANN + " | {'scope':'key','end_offset':0},'producer_id':1,'producer_epoch':0,'base_sequence':0"
                         + " | cannot have a condition",
-                ANN + ",{'id':'b','partition_id':1} | {'scope':'partition','end_offset':0} | must go to one partition",
+                ANN
+                        + ",{'id':'b','partition_id':1} | {'scope':'partition','end_offset':0} | must all go to one partition",
                 "{'id':'a','partition_id':0} | {'scope':'key','end_offset':0} | each record needs a key",
                 "{'id':'a'} | {'scope':'partition','end_offset':0} | needs a key or a partition",
                 "{'id':'a','key':{'type':'AVRO','schema':'{\\'type\\':\\'int\\'}','data':1}}"

@@ -135,7 +135,7 @@ abstract class DeliveryRoutesTest {
                 "receive|{'value_format':'xml'}|must be one of auto, binary, json, string",
                 "receive|{'acknowledgements':[{'lock':'$'}]}|acknowledgements[0]: type is missing",
                 "receive|{'acknowledgements':[{'lock':'$','type':'OK'}]}|ACCEPT, REJECT, RELEASE, RENEW",
-                "receive|{'acknowledgements':[{'lock':'$','type':'ACCEPT','offsets':[]}]}|Name one or more",
+                "receive|{'acknowledgements':[{'lock':'$','type':'ACCEPT','offsets':[]}]}|Specify one or more",
                 "receive|{'acknowledgements':[{'lock':'$','type':'ACCEPT','offsets':[0,2]}]}|offsets 0 to 1",
                 "receive|{'acknowledgements':[{'lock':'$','type':'ACCEPT','offsets':['0']}]}|not a whole number",
                 "acknowledge|{}|acknowledgements is missing",

@@ -57,7 +57,7 @@ abstract class IdempotencyKeyHeaderTest {
                 "{}".repeat(HttpLimits.MAX_RECORDS + 1),
                 "TOO_MANY_RECORDS",
                 "send the rest in another request.");
-        assertError("new", half + half, "TOO_MANY_RECORDS", "max.message.bytes is 500. Each fits alone");
+        assertError("new", half + half, "TOO_MANY_RECORDS", "max.message.bytes is 500. Each record fits on its own");
         assertError("new", half + large, "TOO_LARGE", "Record 2 of the 2");
         assertError("new", large, "TOO_LARGE", "bytes, max.message.bytes allows 500");
         assertError("used", "{}{}", "IDEMPOTENCY_KEY_REUSED", "An earlier request with this Idempotency-Key");
@@ -206,7 +206,7 @@ abstract class IdempotencyKeyHeaderTest {
 
         assertThat(reports).hasSize(2).allSatisfy(report -> {
             assertThat(report.path("error_code").intValue()).isEqualTo(40002);
-            assertThat(report.path("message").textValue()).contains("another number of records");
+            assertThat(report.path("message").textValue()).contains("a different number of records");
         });
         assertThat(recordCount()).isEqualTo(1);
     }

@@ -112,6 +112,6 @@ abstract class QueueFunctionRoutesTest {
         ok(plain.send("PUT", "", "{'dead_letters':false}"));
         ok(plain.send("PUT", "/function", FUNCTION + "}"));
 
-        assertRefused(plain.send("POST", ":redrive", ""), 400, "keeps no dead letters");
+        assertRefused(plain.send("POST", ":redrive", ""), 400, "does not keep the content of its dead letters");
     }
 }

@@ -219,7 +219,7 @@ abstract class SubscriptionRoutesTest {
                         .text())
                 .contains("cannot be moved");
         assertThat(api.post(SUBSCRIPTION + "-replay:replay", "{\"from\":0}").text())
-                .contains("cannot have a replay");
+                .contains("Cannot replay");
         assertThat(api.send("PUT", SUBSCRIPTION + "-replay", Map.of("content-type", "application/json"), FUNCTION + "}")
                         .text())
                 .contains("is a replay");

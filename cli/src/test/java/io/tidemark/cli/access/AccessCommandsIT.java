@@ -103,7 +103,7 @@ class AccessCommandsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             users add app hunter2                         | The password comes from a prompt
-            users add jwt:app --admin                     | without spaces and colons
+            users add jwt:app --admin                     | no spaces or colons
             users remove nobody                           | There is no user nobody
             users remove frist                            | Did you mean first?
             users list --url http://127.0.0.1:1           | Give either the data

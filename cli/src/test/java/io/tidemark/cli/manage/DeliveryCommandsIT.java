@@ -226,7 +226,7 @@ final class DeliveryCommandsIT {
         run("subscriptions create growing b" + option);
 
         assertThat(result("topics configure growing --partitions 501 --yes").err())
-                .contains("more than the limit of 1000");
+                .contains("exceeds the limit of 1000");
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", SERVER.bootstrapServers()))) {
             assertThatThrownBy(() -> admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(501)))
                             .all()

@@ -84,7 +84,7 @@ class CursorFileIT {
 
         assertThat(next.status()).isEqualTo(1);
         assertThat(next.err())
-                .contains("deleted and created again", "Delete this file to start again, with a new output file");
+                .contains("deleted and recreated", "Delete this file to start again, with a new output file");
         assertThat(next.out()).isEqualTo(printed);
     }
 

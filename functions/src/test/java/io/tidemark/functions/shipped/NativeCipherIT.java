@@ -52,8 +52,8 @@ class NativeCipherIT {
                 assertThat(function.loadedClasses().stream().anyMatch(name -> name.contains(".NativeEvpCipherCtx ")))
                         .isEqualTo(library == Library.SOUND);
                 assertThat(function.lines(line -> line.contains("\"_aws\""), 1))
-                        .filteredOn(
-                                line -> line.contains("\"WARN\"") && line.contains("the native cipher does not load"))
+                        .filteredOn(line ->
+                                line.contains("\"WARN\"") && line.contains("the native cipher cannot be loaded"))
                         .hasSize(isBroken ? 1 : 0);
                 assertThat(temporary).as("what a killed process would leave").isEmptyDirectory();
             }

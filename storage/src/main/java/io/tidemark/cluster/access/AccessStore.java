@@ -190,7 +190,7 @@ public final class AccessStore {
                 stored.acls().stream().mapToLong(acl -> size(new AclItem(acl))).sum();
         if (users + acls + added > MAX_BYTES) {
             throw new PolicyViolationException("users and ACLs would take more than " + (MAX_BYTES >> 20)
-                    + " MiB. Remove some, or replace ACLs for single names with one for a prefix");
+                    + " MiB. Remove some, or replace literal ACLs with a prefixed ACL");
         }
     }
 

@@ -24,7 +24,7 @@ public final class AccessValidation {
     public static void checkUserName(String name) {
         if (!USER_NAME.matcher(name).matches()) {
             throw new UnacceptableCredentialException(
-                    "a user's name must have 1 to 255 ASCII characters, without spaces and colons");
+                    "a user name must have 1 to 255 ASCII characters, and no spaces or colons");
         }
         if (name.equals("*") || name.equals(KafkaPrincipal.ANONYMOUS.getName())) {
             throw new UnacceptableCredentialException("the name " + name + " is reserved; choose another one");
@@ -62,7 +62,7 @@ public final class AccessValidation {
             throw new InvalidRequestException("the resource name of an ACL must not be empty; * means all names");
         }
         if (acl.pattern().resourceType() == ResourceType.CLUSTER && !name.equals(Resource.CLUSTER_NAME)) {
-            throw new InvalidRequestException("the only name of the cluster in an ACL is " + Resource.CLUSTER_NAME);
+            throw new InvalidRequestException("the resource name of a cluster ACL must be " + Resource.CLUSTER_NAME);
         }
         String principal = acl.entry().principal();
         if (principal.indexOf(':') < 0) {
@@ -72,8 +72,8 @@ public final class AccessValidation {
                         name.length(),
                         Math.max(principal.length(), acl.entry().host().length()))
                 > MAX_ACL_FIELD_CHARS) {
-            throw new InvalidRequestException(
-                    "name, principal and host of an ACL can have at most " + MAX_ACL_FIELD_CHARS + " characters");
+            throw new InvalidRequestException("the resource name, principal and host of an ACL can each have at most "
+                    + MAX_ACL_FIELD_CHARS + " characters");
         }
     }
 }

@@ -72,8 +72,8 @@ public final class QuotaStore {
 
     private boolean put(Item next, QuotaItem stored) {
         if (ItemSize.bytes(QuotaItem.key(), next) > MAX_BYTES) {
-            throw new PolicyViolationException("all quotas together would take more than " + (MAX_BYTES >> 10)
-                    + " KiB. Remove some, or replace those of single names with a default");
+            throw new PolicyViolationException("the quotas would take more than " + (MAX_BYTES >> 10)
+                    + " KiB in total. Remove some, or replace individual quotas with a default quota");
         }
         return items.put(QuotaItem.key(), next, List.of(stored.unchangedCondition()))
                 instanceof ConditionalWriteResult.Applied;

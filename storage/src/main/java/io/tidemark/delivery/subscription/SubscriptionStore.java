@@ -103,7 +103,7 @@ public final class SubscriptionStore {
                 action.accept(entry.key(), entry.item());
             } catch (RuntimeException e) {
                 LOG.warn(
-                        "cannot check a subscription, so its records wait, item={} reason={}",
+                        "cannot check a subscription, so its delivery is delayed, item={} reason={}",
                         entry.key(),
                         e.toString());
                 isComplete = false;

@@ -74,7 +74,7 @@ public final class LogCompactor {
                     .isPresent();
             return isDue && hasWaited(outcome) ? runForTombstones(task) : outcome;
         } catch (SegmentsJoinedException e) {
-            return new CompactionOutcome.Overtaken("segments were joined meanwhile");
+            return new CompactionOutcome.Overtaken("segments were joined concurrently");
         } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
         }
@@ -141,7 +141,7 @@ public final class LogCompactor {
         SegmentSwapper swapper = SegmentSwapper.open(
                 items, objects, environment, task.partition(), task.config().segmentCompression());
         if (!swapper.prepare()) {
-            return new CompactionOutcome.Overtaken("another run has begun a pass");
+            return new CompactionOutcome.Overtaken("another run has started a compaction pass");
         }
         return new PartitionCompactionRun(items, objects, environment, task, swapper).run(range, mapSizeBytes);
     }
@@ -219,6 +219,6 @@ public final class LogCompactor {
         if (isUnmoved) {
             throw missing.lasting(task.partition().partition());
         }
-        return new CompactionOutcome.Overtaken("segments were removed meanwhile");
+        return new CompactionOutcome.Overtaken("segments were removed concurrently");
     }
 }

@@ -203,7 +203,7 @@ final class PartitionCompactionRun {
 
     private static EndedEarly overtaken(LogSegment segment) {
         return new EndedEarly(new CompactionOutcome.Overtaken(
-                "the segment at offset " + segment.beginOffset() + " was replaced or removed meanwhile"));
+                "the segment at offset " + segment.beginOffset() + " was replaced or removed concurrently"));
     }
 
     private CompactionCursor cursorAt(

@@ -41,7 +41,8 @@ final class AuditReportFormatter {
                                 .map(remark -> "          " + remark + "\n")
                                 .orElse(""),
                         report.pausedUntil()
-                                .map(until -> "paused    maintenance only ends transactions until " + until + "\n")
+                                .map(until -> "paused    maintenance does nothing except end transactions until "
+                                        + until + "\n")
                                 .orElse(""),
                         wrong == 0 ? "none" : "%,d%s".formatted(wrong, shown));
     }

@@ -115,8 +115,7 @@ public final class DataIntegrityAudit {
     /** Works like {@link #run}, but ignores the mark of an unfinished copy. */
     public AuditReport runAtEndOfCopy(AuditScope scope) {
         AuditReportBuilder findings = new AuditReportBuilder();
-        Optional<Instant> pausedUntil = findings.decode(
-                        "pause of maintenance", () -> MaintenancePause.until(items, clock))
+        Optional<Instant> pausedUntil = findings.decode("maintenance pause", () -> MaintenancePause.until(items, clock))
                 .flatMap(until -> until);
         pausedUntil.ifPresent(findings::showPause);
         if (scope.topics().isEmpty()) {

@@ -110,6 +110,7 @@ record KeyIndexAudit(ItemStore items, ObjectStore objects, PartitionUnderAudit p
     }
 
     private void lacks(long offset) {
-        findings.add(AuditRule.KEY_INDEX_IS_CORRECT, partition.name(), "the index lacks the key at offset " + offset);
+        findings.add(
+                AuditRule.KEY_INDEX_IS_CORRECT, partition.name(), "the index is missing the key at offset " + offset);
     }
 }

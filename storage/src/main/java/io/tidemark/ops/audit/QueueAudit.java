@@ -36,7 +36,7 @@ record QueueAudit(ItemStore items, PartitionUnderAudit partition, AuditReportBui
             findings.add(
                     AuditRule.QUEUE_IS_CONSISTENT,
                     where,
-                    "the queue stands at offset " + share.next() + ", above the high watermark");
+                    "the queue is at offset " + share.next() + ", above the high watermark");
         }
         for (int i = 0; i < leases.size(); i++) {
             long limit = i + 1 < leases.size() ? leases.get(i + 1).first() : share.next();

@@ -26,7 +26,7 @@ final class SpanAudit {
         this.spans = places.spans();
         require(
                 places.beginOffset() == segment.beginOffset() && places.firstOffset() == segment.firstOffset(),
-                "names another segment");
+                "refers to a different segment");
         require(
                 spans.get(0).baseOffset() == entry.offset() && places.last().maxTimestampMs() == entry.timestampMs(),
                 "does not begin and end with its spans");
@@ -73,7 +73,7 @@ final class SpanAudit {
         if (batch.lastOffset() < span.baseOffset()) {
             long skippedUpToMs =
                     next == 0 ? entry.previousMaxMs() : spans.get(next - 1).maxTimestampMs();
-            require(batch.maxTimestampMs() <= skippedUpToMs, "leaves out a batch that raises the largest timestamp");
+            require(batch.maxTimestampMs() <= skippedUpToMs, "omits a batch that raises the largest timestamp");
             return;
         }
         require(

@@ -118,7 +118,7 @@ final class TimeIndexAudit {
                         .filter(batch -> batch.baseOffset() <= page.lastOffset())
                         .toList();
                 if (!page.referencesWithOffsets().containsAll(named)) {
-                    reportPlaces(entry, "has other references than its page");
+                    reportPlaces(entry, "has different references than its page");
                 }
             }
         }

@@ -161,7 +161,7 @@ final class TransactionAudit {
         unfinished.forEach((producerId, first) -> {
             if (head.transactions().openOf(producerId).isEmpty()) {
                 wrong("producer " + producerId + " has records from offset " + first
-                        + " on in a transaction that is neither open nor ended");
+                        + " onward in a transaction that is neither open nor ended");
             }
         });
     }

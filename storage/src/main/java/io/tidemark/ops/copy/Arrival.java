@@ -124,7 +124,8 @@ final class Arrival {
         if (disabled instanceof ResultOrError.Success<TopicConfig> config) {
             return new TopicItem(old.topic().withConfig(config.value()), old.revision());
         }
-        throw new CopyException("The table of the topic " + old.topic().name() + " cannot be disabled: " + disabled);
+        throw new CopyException(
+                "The Iceberg table of the topic " + old.topic().name() + " cannot be disabled: " + disabled);
     }
 
     /** Keeps the attributes that a later release has added. */

@@ -7,8 +7,9 @@ final class CopyException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private static final String SOURCES =
-            " Copy a stopped directory, a deployment whose clients and maintenance are stopped, or a"
-                    + " table that was restored from a running one.";
+            " Copy from the data directory of a stopped server, from a deployment whose clients"
+                    + " and maintenance are stopped, or from a DynamoDB table that was restored from a"
+                    + " running deployment.";
 
     CopyException(String message) {
         super(message);
@@ -16,22 +17,23 @@ final class CopyException extends RuntimeException {
 
     static CopyException sourceChanged() {
         return new CopyException(
-                "The source has changed during the copy." + SOURCES + " You can use the same target again.");
+                "The source changed during the copy." + SOURCES + " You can use the same target again.");
     }
 
     static CopyException itemsLost() {
-        return new CopyException(
-                "Items that were copied have changed in the target, or are gone. Stop its clients, and run this again.");
+        return new CopyException("Items that were copied have been changed or deleted in the target."
+                + " Stop the target's clients, and run this command again.");
     }
 
     static CopyException topicsLost(List<String> names) {
-        return new CopyException("The target lacks these topics, or some of their records: " + String.join(", ", names)
-                + ". Unless you have deleted them there, copy into a new target.");
+        return new CopyException("The target is missing these topics, or some of their records: "
+                + String.join(", ", names) + ". Unless you deleted them there yourself, copy into a new target.");
     }
 
     static CopyException missing(String what) {
-        return new CopyException(
-                what + " is missing in the source. Check the name of its bucket; `tidemark audit` says more." + SOURCES
-                        + " A restored table has its objects only for the sweep's grace, by default 24 hours.");
+        return new CopyException(what + " is missing in the source. Check the name of the source's bucket, and run"
+                + " `tidemark audit` for details." + SOURCES
+                + " The objects of a restored table are kept only for the sweep's grace period,"
+                + " which is 24 hours by default.");
     }
 }

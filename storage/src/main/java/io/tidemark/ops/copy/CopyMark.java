@@ -39,7 +39,7 @@ final class CopyMark {
         known = read();
         if (known.isPresent() && !known.get().bucket().equals(bucket)) {
             throw new CopyException("The unfinished copy into this table uses the bucket "
-                    + known.get().bucket() + ". Give that one.");
+                    + known.get().bucket() + ". Specify that bucket.");
         }
     }
 
@@ -62,7 +62,8 @@ final class CopyMark {
     void requireUnchanged() {
         long askedMs = target.environment().clock().millis();
         if (!read().equals(known)) {
-            throw new CopyException("Another `tidemark copy` has taken over this target. See what that one says.");
+            throw new CopyException(
+                    "Another `tidemark copy` has taken over this target. Check the output of that command.");
         }
         checkedMs = askedMs;
     }

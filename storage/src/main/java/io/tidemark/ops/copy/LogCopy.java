@@ -140,7 +140,7 @@ public final class LogCopy {
      */
     public Summary run(boolean isDeep, Consumer<Instant> consent) {
         if (source.retry(() -> UnfinishedCopy.isIn(source.store()))) {
-            throw new CopyException("The source is itself an unfinished copy. Finish that one first.");
+            throw new CopyException("The source is itself an unfinished copy. Finish that copy first.");
         }
         mark.load();
         requireUsable();
@@ -152,7 +152,7 @@ public final class LogCopy {
         });
         if (survey.topics().isEmpty()
                 && source.retry(() -> sourceBucket.isAnotherLogs() && sourceBucket.hasOnlyUnknownObjects())) {
-            throw new CopyException("The source's table has no topics, and its bucket has the records of "
+            throw new CopyException("The source's DynamoDB table has no topics, and its bucket holds the records of "
                     + sourceBucket.otherOwner().orElse("another log") + ". Check --table.");
         }
         long fingerprint = survey.fingerprint().value();
@@ -184,10 +184,9 @@ public final class LogCopy {
         mark.requireUnchanged();
         mark.remove();
         if (phase == Phase.TOPICS && !isSameSource) {
-            throw new CopyException(
-                    "The target had all of an earlier copy, which is finished now. But this source differs from"
-                            + " what was copied then, and the target lacks that difference. To get it, copy into a new target.\n"
-                            + audit.text());
+            throw new CopyException("The target already had all the data of an earlier copy, and that copy is now"
+                    + " finished. However, this source differs from what was copied then, and the"
+                    + " target does not have the changes. To get them, copy into a new target.\n" + audit.text());
         }
         if (!lost.isEmpty()) {
             throw CopyException.topicsLost(lost);
@@ -210,26 +209,26 @@ public final class LogCopy {
             // A late request has stored a topic, or the first mark. Clients may have written records, so the log must
             // go on.
             mark.remove();
-            throw new CopyException(
-                    "The target has topics, so its unfinished copy is given up. What has arrived stays, also"
-                            + " users and schemas. A copy needs a new target.");
+            throw new CopyException("The target has topics, so its unfinished copy was abandoned."
+                    + " Everything that was already copied is kept, including users and schemas."
+                    + " Copy into a new target.");
         }
     }
 
     private void requireUnused() {
-        requireNone("topics, perhaps from a copy that is finished", TopicItem.range(Optional.empty(), 1));
+        requireNone("topics, possibly from a finished copy", TopicItem.range(Optional.empty(), 1));
         requireNone("schemas", ItemRangeQuery.allOf(SchemaItem.PARTITION_KEY, 1));
         requireNone("users", UserItem.range(1));
         requireNone("ACLs", AclItem.range(1));
         requireNone("quotas", only(QuotaItem.key()));
         requireNone("group configs or queues", GroupItem.range(1));
-        String producers = "given out producer ids, as `tidemark check` makes it do";
+        String producers = "already assigned producer ids, for example to `tidemark check`";
         requireNone(producers, only(ProducerIdBlock.key()));
         TransactionItem.ranges(1).forEach(range -> requireNone(producers, range));
         BucketOwnership bucket = new BucketOwnership(to.objects(), to.items());
         if (target.retry(bucket::isAnotherLogs)) {
             throw new CopyException("The target's bucket belongs to "
-                    + bucket.otherOwner().orElse("another log") + ". A copy needs a bucket of its own.");
+                    + bucket.otherOwner().orElse("another log") + ". The target needs its own bucket.");
         }
     }
 
@@ -240,7 +239,8 @@ public final class LogCopy {
     private void requireNone(String what, ItemRangeQuery range) {
         if (target.retry(() -> ItemIterator.first(to.items(), range)).isPresent()) {
             throw new CopyException("The target has " + what
-                    + ". A copy needs a new directory, or a new deployment without `topics` and `server`.");
+                    + ". Copy into a new directory, or into a new deployment without the `topics` and"
+                    + " `server` inputs.");
         }
     }
 
@@ -349,9 +349,9 @@ public final class LogCopy {
         }
         if (hasOtherWriter.get() || !target.topics().isEmpty()) {
             mark.set(expected, Phase.CLEAR);
-            throw new CopyException(
-                    "A client has written to the target during the copy. Stop its clients, and run this again."
-                            + " That removes their schemas, users and settings.");
+            throw new CopyException("A client wrote to the target during the copy."
+                    + " Stop the target's clients, and run this command again, which removes the"
+                    + " schemas, users and settings that they created.");
         }
         if (lacksItems.get() || !target.hasAll(survey.purgeEntries())) {
             mark.set(expected, Phase.CLEAR);

@@ -40,8 +40,9 @@ public final class Migration {
     public static final long NEWEST_LAYOUT = StoreLayout.NEWEST;
 
     /** Tells the user what data of layout 1 needs. */
-    public static final String NEEDED = "the data has layout 1 of an earlier release. To convert it, stop all processes"
-            + " of that release and run `tidemark migrate`; see docs/upgrading.md";
+    public static final String NEEDED =
+            "the data has layout 1, from an earlier release. To convert it, stop all processes of that"
+                    + " release and run `tidemark migrate`; see docs/upgrading.md";
 
     /** Half of what DynamoDB allows for one partition key, and an eighth of what it allows for a new table. */
     static final int WRITE_UNITS_PER_SECOND = 500;

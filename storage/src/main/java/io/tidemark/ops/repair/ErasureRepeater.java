@@ -249,7 +249,7 @@ final class ErasureRepeater {
 
     private static void requireUnchanged(boolean isUnchanged, PartitionId partition) {
         if (!isUnchanged) {
-            throw new RepairException("another process changes the segments of partition " + partition);
+            throw new RepairException("another process is changing the segments of partition " + partition);
         }
     }
 }

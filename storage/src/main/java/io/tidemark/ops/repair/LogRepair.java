@@ -178,9 +178,8 @@ public final class LogRepair {
     /** In the bucket of another log, every record would look lost. */
     private void requireOwnBucket(BucketOwnership ownership) {
         if (!acceptsAnyBucket && !ownership.hasEverOwned()) {
-            throw new RepairException(
-                    "nothing shows that this bucket has ever belonged to this table. Check both names."
-                            + " If they are right, add --force.");
+            throw new RepairException("there is no evidence that this bucket ever belonged to this DynamoDB table."
+                    + " Check both names. If they are correct, add --force.");
         }
     }
 
@@ -193,17 +192,18 @@ public final class LogRepair {
             String owner = marks.isEmpty()
                     ? "no table"
                     : "the table " + marks.getLast().tableName();
-            throw new RepairException(
-                    "the table of --from-table does not have the id in the bucket's mark, which names "
-                            + owner + ". Give the table that owns the bucket, or a restore of its last second."
-                            + " This works only before `tidemark adopt-bucket`.");
+            throw new RepairException("the --from-table table does not have the id in the bucket's ownership marker,"
+                    + " which refers to " + owner
+                    + ". Specify the table that owns the bucket, or a restore of its latest state."
+                    + " This works only before `tidemark adopt-bucket`.");
         }
         // A table without an id is older than the first mark. A later owner of the bucket may be older still.
         if (id.map(own -> !oldId.get().equals(own))
                 .orElseGet(() ->
                         marks.stream().map(BucketMark::tableName).distinct().count() > 1)) {
-            throw new RepairException("the table of --from-table may have another history: it has adopted the bucket"
-                    + " since the time of the restored table, or it is the table of another log.");
+            throw new RepairException(
+                    "the --from-table table may have a different history: either it adopted the bucket"
+                            + " after the restore time, or it belongs to a different log.");
         }
     }
 }

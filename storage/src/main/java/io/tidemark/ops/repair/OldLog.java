@@ -93,20 +93,23 @@ final class OldLog {
         require(
                 batch.baseOffset() >= hole.baseOffset() && batch.lastOffset() <= hole.lastOffset(),
                 hole,
-                "its batches begin at other offsets");
+                "its batches begin at different offsets");
         if (batch.isControl() && !hole.isBlock()) {
             // A run has no marker, but a repair of the old table may have put one on an offset that it gave up.
-            require(batch.maxTimestampMs() == MarkerPlanner.TIMESTAMP, hole, "it has a marker there");
+            require(batch.maxTimestampMs() == MarkerPlanner.TIMESTAMP, hole, "it has a transaction marker there");
             return Optional.empty();
         }
-        require(batch.maxTimestampMs() <= hole.maxTimestampMs(), hole, "it has later times");
+        require(batch.maxTimestampMs() <= hole.maxTimestampMs(), hole, "it has later timestamps");
         return BatchCompactor.withoutRecordsBelow(batch, old.low());
     }
 
     private Remains checked(BatchByteRange hole, Remains remains) {
         RecordSummary found = remains.records();
         require(found.count() <= hole.maxRecordCount(), hole, "it has more records");
-        require(found.count() == 0 || found.minTimestampMs() >= hole.minTimestampMs(), hole, "it has earlier times");
+        require(
+                found.count() == 0 || found.minTimestampMs() >= hole.minTimestampMs(),
+                hole,
+                "it has earlier timestamps");
         if (hole.records().isPresent() && found.count() == hole.maxRecordCount()) {
             // A block, and a reference of layout 2, only have a lower bound for their times.
             boolean knowsFirstTime = !hole.isBlock() && hole.minTimestampMs() != SegmentOrPage.NO_TIMESTAMP;
@@ -114,19 +117,19 @@ final class OldLog {
                     found.maxTimestampMs() == hole.maxRecordTimestampMs()
                             && (!knowsFirstTime || found.minTimestampMs() == hole.minTimestampMs()),
                     hole,
-                    "it has other times");
+                    "it has different timestamps");
         }
         // Compaction changes the size of a batch also when it only notes that a tombstone will expire.
         boolean isRewritten = !remains.missing().isEmpty()
                 || remains.batches().stream()
                         .anyMatch(batch -> batch.deleteHorizonMs().isPresent());
-        require(remains.isWhole() || isRewritten, hole, "its batches have another size");
+        require(remains.isWhole() || isRewritten, hole, "its batches have a different size");
         return remains;
     }
 
     private void require(boolean holds, BatchByteRange hole, String otherwise) {
         if (!holds) {
-            throw new RepairException("the old table has another history than the restored table. At the offsets "
+            throw new RepairException("the old table has a different history than the restored table. At offsets "
                     + hole.baseOffset() + " to " + hole.lastOffset() + " of " + name + ", " + otherwise
                     + ". Check both names. If something has written to the restored table, restore the table again.");
         }

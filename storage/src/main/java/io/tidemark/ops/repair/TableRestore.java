@@ -82,8 +82,8 @@ public record TableRestore(String table, String purpose, Instant time) {
         Backups.TableState state = backups.stateOf(newTable());
         while (state != Backups.TableState.READY) {
             if (!environment.clock().instant().isBefore(end)) {
-                throw new RepairException("the table " + newTable() + " is not ready, and the pause of maintenance has"
-                        + " ended. Run the command again at once.");
+                throw new RepairException("the table " + newTable()
+                        + " is not ready, and the maintenance pause has expired. Run the command again immediately.");
             }
             boolean hasBegun = state == Backups.TableState.CHANGING
                     || tryToBegin(backups, environment.clock().instant());
@@ -123,19 +123,21 @@ public record TableRestore(String table, String purpose, Instant time) {
     /** Returns false if the backups have not reached the time yet. */
     private boolean tryToBegin(Backups backups, Instant now) {
         Backups.Window window = backups.window()
-                .orElseThrow(
-                        () -> new RepairException("the table " + table + " has no point-in-time backups, so it cannot"
-                                + " be restored. Terraform's next apply turns them on, for times after that. If you have a backup"
-                                + " of another kind, see docs/reference/recovery.md#restore-manually."));
+                .orElseThrow(() -> new RepairException("the table " + table
+                        + " does not have point-in-time recovery enabled, so it cannot be restored."
+                        + " The next `terraform apply` enables it, but only for later times."
+                        + " If you have another kind of backup, see"
+                        + " docs/reference/recovery.md#restore-manually."));
         String possible = " The table " + table + " can be restored to a time from "
                 + window.earliest().plusMillis(999).truncatedTo(ChronoUnit.SECONDS) + " to "
                 + now.truncatedTo(ChronoUnit.SECONDS) + ".";
         if (time.isBefore(window.earliest())) {
-            throw new RepairException(time + " is before the oldest backup." + possible + " If an earlier restore has"
-                    + " created this table, see docs/backup-and-restore.md#restore-a-second-time.");
+            throw new RepairException(
+                    time + " is before the oldest backup." + possible + " If an earlier restore created this table, see"
+                            + " docs/backup-and-restore.md#restore-a-second-time.");
         }
         if (time.isAfter(now)) {
-            throw new RepairException(time + " is in the future. Check its zone." + possible);
+            throw new RepairException(time + " is in the future. Check the time zone." + possible);
         }
         if (time.isAfter(window.latest())) {
             return false;

@@ -66,14 +66,15 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
             DeliveredRecord first = call.sent().get(refusal.firstUntried());
             String place = "offset " + first.sourceOffset() + " of " + first.source() + ".";
             return (letters.isRefusedAlone(refusal)
-                            ? ". The redrive has made a new letter for "
-                            : ". The redrive waits at ")
+                            ? ". The redrive created a new dead letter for "
+                            : ". The redrive is waiting at ")
                     + place;
         }
         return backlog.blocked()
-                .map(partition -> ". Refused records fill partition " + partition + ", so later ones wait. If"
-                        + " the function cannot take them, let it answer 400 or 500: they then become dead"
-                        + " letters.")
+                .map(partition -> ". Partition " + partition
+                        + " is blocked by records that the function refused, so later records are waiting."
+                        + " If the function cannot process them, make it return status 400 or 500, so that"
+                        + " they become dead letters.")
                 .orElse("");
     }
 
@@ -94,8 +95,7 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
             noteError(error, "");
         } else {
             lease.note(function -> letters.stoppedIn(function, refusal.get().offset()));
-            noteError(
-                    error, " The redrive has stopped. Correct the config of the dead-letter topic, and redrive again.");
+            noteError(error, " The redrive has stopped. Fix the dead-letter topic's config, and redrive again.");
         }
     }
 

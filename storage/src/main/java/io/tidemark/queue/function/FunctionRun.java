@@ -100,7 +100,9 @@ final class FunctionRun {
                 }
                 if (retries % RETRIES_PER_WARNING == 0) {
                     LOG.warn(
-                            "the store has failed for the function of the {}, reason={}", queue().name(), e.toString());
+                            "a store request failed for the function of the {}, reason={}",
+                            queue().name(),
+                            e.toString());
                 }
                 environment.sleeper().sleep(RETRY_PAUSE);
             }
@@ -210,7 +212,8 @@ final class FunctionRun {
         if (!hasTime) {
             hasTime = renew(partition, got);
         }
-        Optional<String> refusal = hasTime ? got.refusal() : Optional.of("the store was too slow to start a call");
+        Optional<String> refusal =
+                hasTime ? got.refusal() : Optional.of("the function was not invoked, because the store was too slow");
         source.started(got);
         got.calls()
                 .forEach(call -> refusal.ifPresentOrElse(

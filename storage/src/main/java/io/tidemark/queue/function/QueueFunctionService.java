@@ -118,8 +118,9 @@ public final class QueueFunctionService {
         if (stored.isEmpty() && store.list(Optional.empty()).size() >= maxFunctions) {
             return ResultOrError.failure(
                     KafkaError.POLICY_VIOLATION,
-                    "At most " + maxFunctions + " queues can have a function. An operator can raise"
-                            + " max_subscribed_partitions, and the quota \"Concurrent executions\" of AWS Lambda with it.");
+                    "At most " + maxFunctions
+                            + " queues can have a function. An operator can raise max_subscribed_partitions,"
+                            + " together with the \"Concurrent executions\" quota of AWS Lambda.");
         }
         return log.groups()
                 .change(
@@ -216,11 +217,10 @@ public final class QueueFunctionService {
     private ResultOrError<QueueFunctionItem> require(QueueHandle queue) {
         return store.find(queue)
                 .map(ResultOrError::of)
-                .orElseGet(
-                        () -> ResultOrError.failure(
-                                KafkaError.RESOURCE_NOT_FOUND,
-                                "The " + queue.name()
-                                        + " has no function. In place of a pause, stop its workers. In place of a redrive, let them work on the dead letters."));
+                .orElseGet(() -> ResultOrError.failure(
+                        KafkaError.RESOURCE_NOT_FOUND,
+                        "The " + queue.name() + " has no function. To pause the queue, stop its workers."
+                                + " To redrive it, run the workers on the dead-letter topic."));
     }
 
     /** Gives the function the queue's dead letters that exist now, except those that an earlier redrive has passed. */
@@ -252,12 +252,13 @@ public final class QueueFunctionService {
     private ResultOrError<Topic> lettersOf(QueueHandle queue) {
         if (queue.isOnDeadLetters()) {
             return ResultOrError.failure(
-                    KafkaError.INVALID_REQUEST, "A queue on the dead-letter topic keeps no dead letters of its own.");
+                    KafkaError.INVALID_REQUEST, "A queue on a dead-letter topic has no dead letters of its own.");
         }
         if (queue.deadLetterTopic().isEmpty() || !queue.config().copiesDeadRecords()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_REQUEST,
-                    "The " + queue.name() + " keeps no dead letters with content. Its group needs the configs "
+                    "The " + queue.name()
+                            + " does not keep the content of its dead letters. Its group needs the configs "
                             + GroupConfigKey.DEAD_LETTER_TOPIC.configName() + " and "
                             + GroupConfigKey.DEAD_LETTER_COPY.configName() + "=true.");
         }

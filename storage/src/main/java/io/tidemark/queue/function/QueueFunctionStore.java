@@ -81,7 +81,7 @@ record QueueFunctionStore(ItemStore items, RuntimeEnvironment environment) {
                 .orElseThrow(() -> new StoreUnavailableException(
                         StoreUnavailableException.Effect.NONE,
                         StoreUnavailableException.Kind.THROTTLED,
-                        "too many processes change the function of the queue " + seen.group()))
+                        "too many processes are changing the function of the queue " + seen.group()))
                 .stream()
                 .findFirst();
     }

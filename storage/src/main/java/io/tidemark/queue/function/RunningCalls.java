@@ -59,7 +59,7 @@ final class RunningCalls implements AutoCloseable {
                 : onThread(() -> invoker.call(function, call.sent()))
                         .map(running -> running.exceptionally(RunningCalls::unexpected))
                         .orElseGet(() -> CompletableFuture.completedFuture(
-                                new Answer.Unavailable("there is no thread for the call", false)));
+                                new Answer.Unavailable("no thread is available to invoke the function", false)));
         add(call, answer, /* isMade= */ true);
     }
 
@@ -86,8 +86,8 @@ final class RunningCalls implements AutoCloseable {
 
     /** The function may have run. So the delivery counts, or the records could come again for ever. */
     private static Answer unexpected(Throwable failure) {
-        LOG.error("a call of a function has failed unexpectedly", failure);
-        return new Answer.Failed(Optional.empty(), "the call has failed unexpectedly; the log has the details");
+        LOG.error("a function invocation failed unexpectedly", failure);
+        return new Answer.Failed(Optional.empty(), "the invocation failed unexpectedly; the log has the details");
     }
 
     boolean hasEnded() {

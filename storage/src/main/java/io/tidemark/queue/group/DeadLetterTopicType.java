@@ -18,6 +18,6 @@ final class DeadLetterTopicType implements ConfigType {
 
     @Override
     public String expected() {
-        return "a topic name that begins with '" + DeadLetterNames.QUEUE_PREFIX + "', or nothing";
+        return "a topic name that begins with '" + DeadLetterNames.QUEUE_PREFIX + "', or an empty string";
     }
 }

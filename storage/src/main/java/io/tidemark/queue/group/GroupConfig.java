@@ -61,7 +61,8 @@ public final class GroupConfig {
             }
             if (!names.add(change.name())) {
                 return ResultOrError.failure(
-                        KafkaError.INVALID_REQUEST, "The config " + change.name() + " is changed twice.");
+                        KafkaError.INVALID_REQUEST,
+                        "The config " + change.name() + " appears more than once in the request.");
             }
             if (change instanceof TopicConfigChange.Assign assigned) {
                 altered.put(assigned.name(), assigned.value());
@@ -174,7 +175,7 @@ public final class GroupConfig {
             if (number(session) <= number(heartbeat)) {
                 return ResultOrError.failure(
                         KafkaError.INVALID_CONFIG,
-                        "%s (%s) must be above %s (%s)."
+                        "%s (%s) must be greater than %s (%s)."
                                 .formatted(
                                         session.configName(),
                                         value(session),

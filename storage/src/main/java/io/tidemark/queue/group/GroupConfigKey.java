@@ -43,7 +43,8 @@ public enum GroupConfigKey {
             "tidemark.retry.backoff.ms",
             Limits.RETRY_BACKOFF,
             "0",
-            "How long a record waits after its first failed delivery. The wait doubles with each further one.");
+            "How long a record waits after its first failed delivery."
+                    + " The delay doubles with each further failure.");
 
     private final String configName;
 

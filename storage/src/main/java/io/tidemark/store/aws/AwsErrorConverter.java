@@ -124,7 +124,7 @@ final class AwsErrorConverter {
         return switch (kind) {
             case OUTAGE, DISK, MEMORY -> awsCall + " failed, " + reason;
             case THROTTLED -> awsCall + " was throttled, " + reason;
-            case DENIED -> awsCall + " was denied: check the credentials and the permissions of the role, " + reason;
+            case DENIED -> awsCall + " was denied: check the credentials and the role's permissions, " + reason;
             case MISSING ->
                 awsCall + " failed: " + awsCall.resource()
                         + " does not exist in this region or was not created for Tidemark, " + reason;

@@ -26,7 +26,7 @@ public record AwsSettings(
 
     public AwsSettings {
         if (table.isBlank() || bucket.isBlank()) {
-            throw new IllegalArgumentException("stores on AWS need the name of a table and of a bucket");
+            throw new IllegalArgumentException("stores on AWS need a table name and a bucket name");
         }
     }
 

@@ -80,7 +80,7 @@ final class DynamoItemConverter {
     private static String text(Map<String, AttributeValue> attributes, String name) {
         AttributeValue value = attributes.get(name);
         if (value == null || value.type() != AttributeValue.Type.S) {
-            throw new IllegalStateException("an item in the table has no text in its key attribute " + name);
+            throw new IllegalStateException("an item in the DynamoDB table has no string in its key attribute " + name);
         }
         return value.s();
     }
@@ -93,7 +93,7 @@ final class DynamoItemConverter {
             case L -> new ItemValue.Sequence(values(value.l()));
             case M -> new ItemValue.Dictionary(values(value.m()));
             default ->
-                throw new IllegalStateException("an item in the table has an attribute of the type " + value.type()
+                throw new IllegalStateException("an item in the DynamoDB table has an attribute of type " + value.type()
                         + ", which Tidemark never writes");
         };
     }

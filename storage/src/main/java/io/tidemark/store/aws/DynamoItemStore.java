@@ -147,7 +147,7 @@ final class DynamoItemStore implements ItemStore {
                 .firstMatchingHeader("Date")
                 .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
                 .orElseThrow(() -> new StoreUnavailableException(
-                        Effect.NONE, "the reply of DynamoDB for table " + table + " has no Date header"));
+                        Effect.NONE, "DynamoDB's response for table " + table + " has no Date header"));
     }
 
     private BatchGetItemResponse getBatch(List<Map<String, AttributeValue>> keys, boolean isConsistent) {

@@ -76,7 +76,7 @@ final class EmulatedItemStore extends ForwardingItemStore {
         }
         throw new StoreUnavailableException(
                 Effect.NONE,
-                "the emulator of DynamoDB refused a write " + MAX_WRITES + " times, but the item " + key
+                "the DynamoDB emulator rejected a write " + MAX_WRITES + " times, although the item " + key
                         + " meets its conditions");
     }
 }

@@ -54,7 +54,7 @@ public final class NativeCipher extends Provider {
             Throwable reason =
                     Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (outer, inner) -> inner);
             LOG.warn(
-                    "the native cipher does not load, so large reads and writes are slower, reason={}",
+                    "the native cipher cannot be loaded, so large reads and writes are slower, reason={}",
                     reason.toString());
         }
     }

@@ -90,7 +90,7 @@ final class S3ObjectStore implements ObjectStore {
             byte[] rest = body.readAllBytes();
             return rest.length == 0 ? announced : Bytes.concat(List.of(announced, Bytes.wrap(rest)));
         } catch (IOException e) {
-            throw RetryableException.create("cannot read the reply", e);
+            throw RetryableException.create("cannot read the response", e);
         }
     }
 

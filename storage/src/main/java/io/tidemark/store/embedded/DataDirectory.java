@@ -65,7 +65,7 @@ final class DataDirectory {
         try {
             if (Files.exists(path.resolve(DirectoryRestore.COMMITTED))) {
                 throw new DataDirectoryException(
-                        "a restore of data directory " + path + " has stopped: run `tidemark restore` again");
+                        "a restore of data directory " + path + " was interrupted: run `tidemark restore` again");
             }
             DataDirectory directory = new DataDirectory(path, opened);
             start.run(directory);
@@ -85,8 +85,8 @@ final class DataDirectory {
     /** Allows writes. The directory keeps its format, so the release that wrote it can still open it. */
     void startWriting() throws IOException {
         if (itemFiles.format() == ItemFiles.FIRST_FORMAT) {
-            throw new DataDirectoryException("data directory " + path + " has stored layout 1, and was not changed."
-                    + " To convert it, run `tidemark migrate --data " + path + "`.");
+            throw new DataDirectoryException("data directory " + path
+                    + " has layout 1, and was not changed. To convert it, run `tidemark migrate --data " + path + "`.");
         }
         DirectoryRestore.deleteDraft(path);
         startWriting(itemFiles.format() == ItemFiles.NO_FORMAT ? ItemFiles.FORMAT : itemFiles.format());
@@ -105,7 +105,8 @@ final class DataDirectory {
         if (itemFiles.format() == ItemFiles.FORMAT
                 && manifest.get(ItemFiles.DATABASE).isEmpty()) {
             LOG.warn(
-                    "file {} is missing or empty, so this start cannot notice every loss of data; it is written again",
+                    "file {} is missing or empty, so some kinds of data loss cannot be detected at"
+                            + " this startup; recreating the file",
                     path.resolve(Manifest.FILE_NAME));
         }
         itemFiles.startWriting(format);

@@ -54,23 +54,23 @@ final class ItemCodec {
     static Item decode(byte[] bytes) {
         int bodyLength = bytes.length - CRC_BYTES;
         if (bodyLength < 1 || ByteBuffer.wrap(bytes).getInt(bodyLength) != crc(bytes, bodyLength)) {
-            throw new IllegalStateException("an item in the file of the store is damaged: its checksum is wrong");
+            throw new IllegalStateException("an item in the store's file is damaged: its checksum is wrong");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes, 0, bodyLength);
         byte version = in.get();
         if (version != VERSION) {
-            throw new IllegalStateException("an item in the file of the store has layout version " + version
-                    + ", but this program supports only version " + VERSION);
+            throw new IllegalStateException("an item in the store's file has layout version " + version
+                    + ", but this release supports only version " + VERSION);
         }
         try {
             Item item = new Item(readEntries(in));
             if (in.hasRemaining()) {
                 throw new IllegalStateException(
-                        "an item in the file of the store has " + in.remaining() + " extra bytes at its end");
+                        "an item in the store's file has " + in.remaining() + " extra bytes at its end");
             }
             return item;
         } catch (BufferUnderflowException e) {
-            throw new IllegalStateException("an item in the file of the store is incomplete", e);
+            throw new IllegalStateException("an item in the store's file is incomplete", e);
         }
     }
 
@@ -144,7 +144,7 @@ final class ItemCodec {
             case BLOB -> new ItemValue.Blob(Bytes.wrap(readBytes(in)));
             case SEQUENCE -> readSequence(in);
             case DICTIONARY -> new ItemValue.Dictionary(readEntries(in));
-            default -> throw new IllegalStateException("a value in the file of the store has the unknown tag " + tag);
+            default -> throw new IllegalStateException("a value in the store's file has the unknown tag " + tag);
         };
     }
 
@@ -170,7 +170,7 @@ final class ItemCodec {
     static int readLength(ByteBuffer in) {
         long length = readVarint(in);
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalStateException("an item in the file of the store has a length of " + length + ", but only "
+            throw new IllegalStateException("an item in the store's file has a length of " + length + ", but only "
                     + in.remaining() + " more bytes");
         }
         return (int) length;
@@ -195,7 +195,7 @@ final class ItemCodec {
             }
         }
         throw new IllegalStateException(
-                "an item in the file of the store has a number of more than " + MAX_VARINT_BYTES + " bytes");
+                "an item in the store's file has a number of more than " + MAX_VARINT_BYTES + " bytes");
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -176,7 +176,7 @@ final class ItemFiles {
             long acknowledged = manifest.get(ACKNOWLEDGED).orElseThrow();
             long found = journal.isEmpty() ? manifest.get(CHECKPOINTED).orElseThrow() : journal.lastNumber();
             if (found < acknowledged) {
-                throw journal.damaged("lacks the last " + (acknowledged - found) + " acknowledged writes");
+                throw journal.damaged("is missing the last " + (acknowledged - found) + " acknowledged writes");
             }
         }
         journal.continueAfter(Math.max(
@@ -251,7 +251,7 @@ final class ItemFiles {
 
     private void checkWritable() {
         if (!writes) {
-            throw new IllegalStateException("data directory " + directory + " is open only for reading");
+            throw new IllegalStateException("data directory " + directory + " is open read-only");
         }
     }
 
@@ -290,7 +290,10 @@ final class ItemFiles {
             if (!journal.hasReserveFor(entry)) {
                 throw e;
             }
-            LOG.warn("cannot write item file {}, so writes use the reserve, reason={}", path(), e.getMessage());
+            LOG.warn(
+                    "cannot write item file {}, so writes use the journal's reserved space, reason={}",
+                    path(),
+                    e.getMessage());
             lacksCheckpoint = true;
         }
     }

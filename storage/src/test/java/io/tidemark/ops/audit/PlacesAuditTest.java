@@ -37,14 +37,14 @@ final class PlacesAuditTest {
         Collections.swap(references, 3, 4);
         put(entry, new Places.InPage(references));
 
-        assertFound(AuditScope.quick(), "other references than its page");
+        assertFound(AuditScope.quick(), "different references than its page");
     }
 
     @Test
     void auditFindsTheNameOfAnotherSegment() {
         put(inSegment, new Places.InSegment(0, 1, places.object(), places.spans()));
 
-        assertFound(AuditScope.quick(), "names another segment");
+        assertFound(AuditScope.quick(), "refers to a different segment");
     }
 
     @Test
@@ -66,7 +66,7 @@ final class PlacesAuditTest {
     void deepAuditFindsAMissingSpan() {
         changeSpans(spans -> spans.remove(2));
 
-        assertFound(TestAudits.EVERYTHING, "leaves out a batch");
+        assertFound(TestAudits.EVERYTHING, "omits a batch");
     }
 
     @Test

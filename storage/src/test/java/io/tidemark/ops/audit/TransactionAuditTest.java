@@ -112,7 +112,7 @@ final class TransactionAuditTest {
         moveTo(stage);
         change(ItemUpdate.builder().remove(PartitionHead.openTransaction(TransactionWritingProcess.numbered(OPEN))));
 
-        assertFound("producer 3 has records from offset 5 on in a transaction that is neither open nor ended");
+        assertFound("producer 3 has records from offset 5 onward in a transaction that is neither open nor ended");
     }
 
     @ParameterizedTest

@@ -274,7 +274,8 @@ final class LogCopyTest {
         target.process().topics().delete(deleted.name());
         source.append(topic, 1, 5);
 
-        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("finished now", "lacks");
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE))
+                .hasMessageContainingAll("now finished", "does not have the changes");
 
         assertThat(target.readAll(topic, 0)).isOne();
         assertThat(target.process().topics().all()).containsExactly(late, topic);
@@ -487,7 +488,7 @@ final class LogCopyTest {
         FaultInjector writes = new FaultInjector()
                 .beforeFirst(call -> call.isWrite() && call.key().startsWith(written), this::purgeDespiteTheMark);
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or are gone", "run this again");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or deleted", "run this command again");
 
         assertThat(target.process().topics().all()).isEmpty();
         copy(StoreInterceptor.NONE);
@@ -503,7 +504,7 @@ final class LogCopyTest {
             }
         });
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or are gone", "run this again");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("or deleted", "run this command again");
 
         assertThat(target.process().topics().all()).isEmpty();
     }
@@ -549,7 +550,7 @@ final class LogCopyTest {
         FaultInjector writes = new FaultInjector()
                 .beforeFirst(write(REVOKED), () -> source.items().delete(REVOKED, List.of()));
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("source changed");
 
         assertThat(target.process().topics().all()).isEmpty();
     }
@@ -565,7 +566,7 @@ final class LogCopyTest {
                     }
                 });
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("has changed");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("source changed");
 
         copy(StoreInterceptor.NONE);
         assertCopied();
@@ -580,7 +581,7 @@ final class LogCopyTest {
                         new UnfinishedCopy("bucket", 1, UnfinishedCopy.Phase.CLEAR, 1).encode(),
                         List.of());
 
-        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("given up");
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("abandoned");
 
         assertCopied();
     }
@@ -612,7 +613,7 @@ final class LogCopyTest {
                 .beforeFirst(
                         call -> call.isWrite() && call.key().startsWith(written), () -> source.append(topic, 0, 5));
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("has changed", "stopped directory", "restored");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("source changed", "stopped server", "restored");
 
         assertThat(target.process().topics().all()).isEmpty();
         source.process().topics().delete(gone.name());
@@ -709,7 +710,7 @@ final class LogCopyTest {
                         firstItemOfTheLog(),
                         () -> target.items().put(key, other.items().get(key).orElseThrow(), List.of()));
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("wrote to the target");
     }
 
     @ParameterizedTest
@@ -741,7 +742,7 @@ final class LogCopyTest {
                         () -> target.process()
                                 .initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ofMinutes(1))));
 
-        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("wrote to the target");
 
         copy(StoreInterceptor.NONE);
         assertCopied();

@@ -255,8 +255,8 @@ final class LogRepairTest {
         RestorableLog successor = live.restoreAs("successor");
         successor.adopt();
 
-        assertRefused(restored, Optional.of(successor), "another history");
-        assertRefused(restored, fromLive, "names the table successor");
+        assertRefused(restored, Optional.of(successor), "a different history");
+        assertRefused(restored, fromLive, "refers to the table successor");
     }
 
     @Test
@@ -268,7 +268,7 @@ final class LogRepairTest {
         RestorableLog successor = live.restoreAs("successor");
         successor.adopt();
 
-        assertRefused(restored, Optional.of(successor), "another history");
+        assertRefused(restored, Optional.of(successor), "a different history");
     }
 
     @Test
@@ -285,12 +285,12 @@ final class LogRepairTest {
 
     @ParameterizedTest
     @CsvSource({
-        "5001,  0,  0, 0, another size",
-        "5000,  1,  0, 0, earlier times",
-        "5000,  0, -1, 0, later times",
-        "5000, -1,  0, 0, other times",
-        "5000,  0,  1, 0, other times",
-        "5000,  0,  0, 1, other offsets"
+        "5001,  0,  0, 0, a different size",
+        "5000,  1,  0, 0, earlier timestamps",
+        "5000,  0, -1, 0, later timestamps",
+        "5000, -1,  0, 0, different timestamps",
+        "5000,  0,  1, 0, different timestamps",
+        "5000,  0,  0, 1, different offsets"
     })
     void batchThatDiffersFromTheReferenceIsAnotherHistory(
             int size, int earlier, int earlierLast, int more, String reason) {

@@ -153,7 +153,7 @@ final class RepairRulesTest {
 
         assertThatThrownBy(() -> restored.repairer(Optional.of(live), StoreInterceptor.NONE)
                         .repair(shown))
-                .hasMessageContaining("another history");
+                .hasMessageContaining("a different history");
     }
 
     @Test
@@ -316,7 +316,7 @@ final class RepairRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, other offsets", "true, a marker there"})
+    @CsvSource({"false, different offsets", "true, a transaction marker there"})
     void longerBatchOrMarkerAtTheOffsetOfAHoleIsAnotherHistory(boolean isMarker, String reason) {
         RestorableLog restored = live.restoreAs("restored");
         restored.append(10, "a");

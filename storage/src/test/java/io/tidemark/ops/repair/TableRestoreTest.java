@@ -92,7 +92,8 @@ final class TableRestoreTest {
     void tableWithoutBackupsIsRefused() {
         backups.isEnabled = false;
 
-        assertThatThrownBy(() -> restore(Duration.ofHours(1))).hasMessageContaining("no point-in-time backups");
+        assertThatThrownBy(() -> restore(Duration.ofHours(1)))
+                .hasMessageContaining("does not have point-in-time recovery enabled");
     }
 
     @Test

@@ -313,7 +313,7 @@ final class RedriveTest {
 
         redrive();
 
-        assertThat(env.stored().lastFailure().orElseThrow().error()).endsWith("waits at offset 5 of orders-0.");
+        assertThat(env.stored().lastFailure().orElseThrow().error()).endsWith("is waiting at offset 5 of orders-0.");
         env.seconds(20);
         assertThat(handled).containsExactly(jobs(12));
         assertThat(newLetters(12)).isEmpty();
@@ -405,7 +405,7 @@ final class RedriveTest {
         env.configure("errors.deadletterqueue.copy.record.enable", false);
         env.append(0, "a");
         giveUpAll();
-        assertThat(env.functions.redrive(QUEUE).toString()).contains("keeps no dead letters with content");
+        assertThat(env.functions.redrive(QUEUE).toString()).contains("does not keep the content of its dead letters");
         env.configure("errors.deadletterqueue.copy.record.enable", true);
 
         redrive();

@@ -217,7 +217,7 @@ final class SmallTroublesTest {
         assertThat(env.stored().pause().refusals()).isPositive();
         assertThat(env.stored().lastFailure().orElseThrow().error())
                 .startsWith("HTTP status 404")
-                .contains("Refused records fill partition 0", "400 or 500");
+                .contains("Partition 0 is blocked by records that the function refused", "400 or 500");
         env.answer(call -> HANDLED);
         env.setFunction(10, 10);
         env.seconds(1);

@@ -86,7 +86,8 @@ final class GroupConfigTest {
         assertThat(refusal(GroupConfigs.of(
                                 Map.of("streams.session.timeout.ms", "9000", "streams.heartbeat.interval.ms", "9000")))
                         .message())
-                .isEqualTo("streams.session.timeout.ms (9000) must be above streams.heartbeat.interval.ms (9000).");
+                .isEqualTo(
+                        "streams.session.timeout.ms (9000) must be greater than streams.heartbeat.interval.ms (9000).");
     }
 
     @Test

@@ -287,8 +287,8 @@ class DamagedDirectoryTest {
 
         try (EmbeddedStore store = EmbeddedStore.openReadOnly(data)) {
             assertThat(failedReads(store, "no file")).isZero();
-            assertThatThrownBy(() -> store.objects().delete(List.of("a"))).hasMessageContaining("only for reading");
-            assertThatThrownBy(() -> new JavaApi(log(store)).deleteTopic("t")).hasMessageContaining("only for reading");
+            assertThatThrownBy(() -> store.objects().delete(List.of("a"))).hasMessageContaining("read-only");
+            assertThatThrownBy(() -> new JavaApi(log(store)).deleteTopic("t")).hasMessageContaining("read-only");
         }
         assertThat(DirectoryContent.of(data)).isEqualTo(before);
     }

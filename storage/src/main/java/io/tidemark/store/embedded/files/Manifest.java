@@ -88,7 +88,9 @@ public final class Manifest implements Closeable {
 
     private DamagedFileException damaged(String problem) {
         return new DamagedFileException(
-                file.path(), problem, "It holds no data, only checks of the other files. Delete it and start again.");
+                file.path(),
+                problem,
+                "It holds no data, and is only used to verify the other files. Delete it and start again.");
     }
 
     /** Writes all entries to the file and syncs it. From now on, each change goes to the file. */

@@ -119,7 +119,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
     private void checkWritable() {
         if (!writes) {
-            throw new IllegalStateException("data directory " + directory + " is open only for reading");
+            throw new IllegalStateException("data directory " + directory + " is open read-only");
         }
     }
 
@@ -131,7 +131,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
     /** Throws unless this much live data fits into a new file. It may use the reserve, because the old file then goes. */
     public void checkRoomToCopy(long bytes) {
-        checkFree(bytes + LEFT_BY_COPIES, "To erase deleted data, the copy of the live data needs another ");
+        checkFree(bytes + LEFT_BY_COPIES, "Erasing deleted data requires a copy of the live data, which needs ");
     }
 
     /** Reads all shared files, and describes each damaged place. */
@@ -150,7 +150,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
                 .map(file -> ", or the object was in the damaged part of file " + file)
                 .collect(Collectors.joining());
         return Optional.of("Object " + key + " is lost: file " + files.path(key) + " is missing" + shared
-                + ". `tidemark audit` lists all that is missing. " + DamagedFileException.RESTORE_OR_REPAIR);
+                + ". `tidemark audit` lists everything that is missing. " + DamagedFileException.RESTORE_OR_REPAIR);
     }
 
     @Override
@@ -294,7 +294,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
             if (uncheckedBytes > MAX_PACKED_BYTES) {
                 checkFree(
                         part.size() + LEFT_BY_COPIES,
-                        "Trim or delete more: a merge or trim writes a segment, and needs another ");
+                        "Trim or delete more data: a merge or trim writes a segment, which needs ");
                 uncheckedBytes = 0;
             }
             file.append(part);

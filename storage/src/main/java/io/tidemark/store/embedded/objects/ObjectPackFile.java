@@ -443,7 +443,7 @@ final class ObjectPackFile implements Closeable {
     private void fill(long position, ByteBuffer target) throws IOException {
         int length = target.remaining();
         if (file.read(position, target) < length) {
-            throw new EOFException("file " + path + " ends early");
+            throw new EOFException("file " + path + " is truncated");
         }
     }
 
