@@ -29,11 +29,30 @@ final class AccessLogFormat implements LogFormat {
     private static final Set<String> FIELDS =
             Set.of("client", "user", "time", "method", "path", "protocol", "status", "bytes", "referer", "user_agent");
 
-    /** Apache writes this for a response without a body. A sum could not add it. */
-    private static final Field NO_BYTES = new Field("bytes", Bytes.utf8("-"));
+    /** Apache and nginx write this for any value that a request does not have. */
+    private static final Bytes MISSING = Bytes.utf8("-");
 
+    /** Later lines, such as a stack trace, belong to the rest. */
     @Override
-    public Optional<ParsedLine> parse(Bytes line) {
+    public Optional<ParsedLine> parse(Bytes text) {
+        int lineEnd = Ascii.endOfLine(text, 0);
+        Optional<ParsedLine> first = parseLine(text.slice(0, lineEnd));
+        if (first.isEmpty() || lineEnd == text.size()) {
+            return first;
+        }
+        Bytes later = Ascii.suffix(text, Ascii.afterSpaces(text, lineEnd));
+        if (START.parse(later).filter(AccessLogFormat::isStart).isPresent()) {
+            // Several requests in one record must be reported, and not counted as the first one.
+            return Optional.empty();
+        }
+        Bytes rest = first.get()
+                .rest()
+                .map(own -> Ascii.suffix(text, lineEnd - own.size()))
+                .orElse(later);
+        return Optional.of(new ParsedLine(first.get().fields(), Optional.of(rest)));
+    }
+
+    private static Optional<ParsedLine> parseLine(Bytes line) {
         Optional<ParsedLine> start = START.parse(line).filter(AccessLogFormat::isStart);
         if (start.isEmpty()) {
             return Optional.empty();
@@ -60,7 +79,7 @@ final class AccessLogFormat implements LogFormat {
     }
 
     private static boolean isSize(Bytes text) {
-        return isNumber(text) || text.equals(NO_BYTES.value());
+        return isNumber(text) || text.equals(MISSING);
     }
 
     private static boolean isNumber(Bytes text) {
@@ -71,7 +90,7 @@ final class AccessLogFormat implements LogFormat {
         return digits > 0 && digits == text.size();
     }
 
-    /** A request such as {@code -} has no method and no path, so it stays whole. */
+    /** A malformed request has no method and no path, so it stays whole. */
     private static ParsedLine joined(ParsedLine start, ParsedLine end) {
         List<Field> fields = new ArrayList<>();
         for (Field field : start.fields()) {
@@ -80,7 +99,7 @@ final class AccessLogFormat implements LogFormat {
             fields.addAll(parts.map(ParsedLine::fields).orElse(List.of(field)));
         }
         fields.addAll(end.fields());
-        fields.remove(NO_BYTES);
+        fields.removeIf(field -> field.value().equals(MISSING));
         return new ParsedLine(fields, end.rest());
     }
 }

@@ -16,7 +16,11 @@ final class Ascii {
     }
 
     static boolean isTabOrLineBreak(int character) {
-        return character == '\t' || character == '\n' || character == '\r';
+        return character == '\t' || isLineBreak(character);
+    }
+
+    static boolean isLineBreak(int character) {
+        return character == '\n' || character == '\r';
     }
 
     static boolean isDigit(int character) {
@@ -26,6 +30,33 @@ final class Ascii {
     static int afterSpaces(Bytes text, int from) {
         int end = from;
         while (end < text.size() && isSpace(text.at(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    /** Padding consists only of spaces, without tabs and line breaks. */
+    static int afterPadding(Bytes text, int from) {
+        int end = from;
+        while (at(text, end) == ' ') {
+            end++;
+        }
+        return end;
+    }
+
+    /** Returns the start of the padding that ends at {@code end}, but at least {@code from}. */
+    static int beforePadding(Bytes text, int from, int end) {
+        int start = end;
+        while (start > from && text.at(start - 1) == ' ') {
+            start--;
+        }
+        return start;
+    }
+
+    /** Returns the index of the next line break, or the size of the text. */
+    static int endOfLine(Bytes text, int from) {
+        int end = from;
+        while (end < text.size() && !isLineBreak(text.at(end))) {
             end++;
         }
         return end;
@@ -46,6 +77,10 @@ final class Ascii {
             end += text.at(end) == '\\' ? 2 : 1;
         }
         return Math.min(end, text.size());
+    }
+
+    static Bytes suffix(Bytes text, int from) {
+        return text.part(from, text.size());
     }
 
     static boolean hasAt(Bytes text, int from, Bytes part) {

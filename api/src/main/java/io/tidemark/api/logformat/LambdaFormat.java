@@ -14,12 +14,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The format {@code lambda}: the lines of the platform, and those with the prefix of the Node.js or Python runtime. */
+/**
+ * The format {@code lambda}: the lines of the platform, and those with the prefix of the Node.js or Python runtime.
+ * CloudWatch's export puts a time before each of them, and {@code aws logs tail} a time and the name of a log stream.
+ */
 final class LambdaFormat implements LogFormat {
     private static final LinePattern NODE =
             LinePattern.compile("<lambda.time>\\t<lambda.request_id>\\t<lambda.level>\\t<*json>");
     private static final LinePattern PYTHON =
             LinePattern.compile("[<lambda.level>]\\t<lambda.time>\\t<lambda.request_id>\\t<*json>");
+
+    /** Node.js's runtime writes an uncaught error as JSON, after a title such as "Invoke Error". */
+    private static final LinePattern TITLED_ERROR = LinePattern.compile("<message> \\t<*json>");
+
+    private static final Bytes SLASH = Bytes.utf8("/");
 
     private static final Set<String> PREFIX_FIELDS =
             Set.of("lambda.time", "lambda.request_id", "lambda.level", ParsedLine.LEVEL);
@@ -45,6 +53,7 @@ final class LambdaFormat implements LogFormat {
     /** A zero stands for any digit. */
     private static final String TIME = "0000-00-00T00:00:00";
 
+    private static final String TYPE = "lambda.type";
     private static final Set<Bytes> PLATFORM_TYPES = bytes("START", "END", "REPORT");
     private static final Bytes FIRST_LABEL = Bytes.utf8(" RequestId: ");
     private static final TwoWaySearch FIRST_LABEL_ANYWHERE = new TwoWaySearch(FIRST_LABEL);
@@ -70,10 +79,42 @@ final class LambdaFormat implements LogFormat {
         return Stream.of(texts).map(Bytes::utf8).collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Other logs have a field {@code level} too, so it does not count. */
+    static boolean hasField(String field) {
+        return isOfPlatform(field) || (PREFIX_FIELDS.contains(field) && !field.equals(ParsedLine.LEVEL));
+    }
+
+    private static boolean isOfPlatform(String field) {
+        return field.equals(TYPE) || LABELS.containsValue(field);
+    }
+
     @Override
     public Optional<ParsedLine> parse(Bytes line) {
+        int start = afterCloudWatchPrefix(line);
+        Bytes event = Ascii.suffix(line, start);
+        if (start > 0 && LogFormats.looksLikeJsonObject(event)) {
+            return Optional.of(new ParsedLine(List.of(), Optional.of(event)));
+        }
+        return parseEvent(event);
+    }
+
+    /** Returns 0 if the line has no such prefix. The time of Node.js's own prefix is followed by a tab. */
+    private static int afterCloudWatchPrefix(Bytes line) {
+        if (!isTime(line) || Ascii.at(line, Ascii.afterWord(line, 0)) != ' ') {
+            return 0;
+        }
+        int start = Ascii.afterWord(line, 0) + 1;
+        Bytes word = wordAt(line, start);
+        boolean isStream = word.contains(SLASH) && word.at(0) != '{';
+        return isStream ? start + word.size() + 1 : start;
+    }
+
+    private static Optional<ParsedLine> parseEvent(Bytes line) {
         if (isTime(line)) {
-            return NODE.parse(line).filter(LambdaFormat::hasPrefix).map(LambdaFormat::withDefaultLevel);
+            return NODE.parse(line)
+                    .filter(LambdaFormat::hasPrefix)
+                    .map(LambdaFormat::withErrorObject)
+                    .map(LambdaFormat::withDefaultLevel);
         }
         if (Ascii.hasAt(line, 0, UNCAUGHT_START) && TRACEBACK.test(line)) {
             return UNCAUGHT.parse(line).map(LambdaFormat::withDefaultLevel);
@@ -86,10 +127,23 @@ final class LambdaFormat implements LogFormat {
 
     @Override
     public boolean mayHide(String field, Bytes text) {
-        if (LABELS.containsValue(field) && FIRST_LABEL_ANYWHERE.test(text)) {
+        if (isOfPlatform(field) && FIRST_LABEL_ANYWHERE.test(text)) {
             return true;
         }
         return PREFIX_FIELDS.contains(field) && LEVELS_IN_PREFIXES.stream().anyMatch(mark -> mark.test(text));
+    }
+
+    private static ParsedLine withErrorObject(ParsedLine line) {
+        Bytes rest = line.rest().orElseThrow();
+        Optional<ParsedLine> error = Ascii.at(rest, 0) == '{' ? Optional.empty() : TITLED_ERROR.parse(rest);
+        if (error.flatMap(ParsedLine::rest)
+                .filter(LogFormats::looksLikeJsonObject)
+                .isEmpty()) {
+            return line;
+        }
+        List<Field> fields = new ArrayList<>(line.fields());
+        fields.addAll(error.get().fields());
+        return new ParsedLine(fields, error.get().rest());
     }
 
     private static ParsedLine withDefaultLevel(ParsedLine line) {
@@ -99,7 +153,10 @@ final class LambdaFormat implements LogFormat {
 
     /** Other programs also begin their lines with three words and tabs. */
     private static boolean hasPrefix(ParsedLine line) {
-        return isTime(line.valueOf("lambda.time")) && IN_LOWER_CASE.containsKey(line.valueOf("lambda.level"));
+        Bytes time = line.valueOf("lambda.time");
+        return isTime(time)
+                && Ascii.afterWord(time, 0) == time.size()
+                && IN_LOWER_CASE.containsKey(line.valueOf("lambda.level"));
     }
 
     private static boolean isTime(Bytes text) {
@@ -118,7 +175,7 @@ final class LambdaFormat implements LogFormat {
         if (!Ascii.hasAt(line, typeEnd, FIRST_LABEL) || !PLATFORM_TYPES.contains(line.slice(0, typeEnd))) {
             return Optional.empty();
         }
-        List<Field> fields = new ArrayList<>(List.of(new Field("lambda.type", line.slice(0, typeEnd))));
+        List<Field> fields = new ArrayList<>(List.of(new Field(TYPE, line.slice(0, typeEnd))));
         int at = Ascii.afterSpaces(line, typeEnd);
         while (at < line.size()) {
             int labelLength = LABEL_END.indexIn(line.part(at, line.size()));

@@ -2,27 +2,27 @@ package io.tidemark.api.logformat;
 
 import io.tidemark.api.logformat.ParsedLine.Field;
 import io.tidemark.common.Bytes;
-import io.tidemark.common.TwoWaySearch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A format such as {@code <_> job <name> took <ms> ms}: literal text, and placeholders in angle brackets. A placeholder
- * ends where the literal text after it first occurs, and nothing backtracks. Thread-safe.
+ * ends where the literal text after it first occurs, and nothing backtracks. Its value excludes the spaces around it.
+ * Thread-safe.
  */
 final class LinePattern implements LogFormat {
     private static final int MAX_CHARS = 1_000;
     private static final String DROPPED = "_";
     private static final String LOGFMT_REST = "*logfmt";
 
-    private final Bytes start;
+    private final Literal start;
     private final List<Placeholder> placeholders;
 
     /** @param following the literal text after it. It is empty only at the end of the pattern. */
-    private record Placeholder(String name, boolean isInQuotes, Bytes following, TwoWaySearch search) {}
+    private record Placeholder(String name, boolean isInQuotes, Literal following) {}
 
-    private LinePattern(Bytes start, List<Placeholder> placeholders) {
+    private LinePattern(Literal start, List<Placeholder> placeholders) {
         this.start = start;
         this.placeholders = placeholders;
     }
@@ -56,7 +56,7 @@ final class LinePattern implements LogFormat {
             throw new IllegalArgumentException("\"" + pattern + "\" is neither lambda, logfmt, access, json or none,"
                     + " nor a pattern such as '<_> job <name> took <ms> ms'");
         }
-        return new LinePattern(Bytes.utf8(literals.getFirst()), placeholders(names, literals));
+        return new LinePattern(new Literal(literals.getFirst()), placeholders(names, literals));
     }
 
     private static String nameAt(String pattern, int bracket) {
@@ -73,10 +73,13 @@ final class LinePattern implements LogFormat {
         if (pattern.startsWith("t", backslash + 1)) {
             return '\t';
         }
+        if (pattern.startsWith("n", backslash + 1)) {
+            return '\n';
+        }
         if (pattern.startsWith("<", backslash + 1) || pattern.startsWith("\\", backslash + 1)) {
             return pattern.charAt(backslash + 1);
         }
-        throw new IllegalArgumentException("a pattern has only the escapes \\t, \\< and \\\\."
+        throw new IllegalArgumentException("a pattern has only the escapes \\t, \\n, \\< and \\\\."
                 + " It is no regular expression, so other characters stand for themselves");
     }
 
@@ -86,7 +89,7 @@ final class LinePattern implements LogFormat {
         long quotes = 0;
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            Bytes following = Bytes.utf8(literals.get(i + 1));
+            Literal following = new Literal(literals.get(i + 1));
             boolean isLast = i == names.size() - 1;
             if (name.startsWith("*") && !(isLast && following.isEmpty())) {
                 throw new IllegalArgumentException("<" + name + "> takes the rest of the line, so it must come last");
@@ -96,77 +99,88 @@ final class LinePattern implements LogFormat {
                         "the pattern needs some text between <" + name + "> and <" + names.get(i + 1) + ">");
             }
             quotes += literals.get(i).chars().filter(each -> each == '"').count();
-            all.add(new Placeholder(name, quotes % 2 == 1, following, new TwoWaySearch(following)));
+            boolean isClosed = literals.stream().skip(i + 1).anyMatch(later -> later.contains("\""));
+            all.add(new Placeholder(name, quotes % 2 == 1 && isClosed, following));
         }
         return all;
     }
 
     @Override
     public Optional<ParsedLine> parse(Bytes line) {
-        if (!Ascii.hasAt(line, 0, start)) {
+        int at = start.endOfMatchAt(line, 0);
+        if (at < 0) {
             return Optional.empty();
         }
         List<Field> fields = new ArrayList<>();
-        int at = start.size();
         for (int i = 0; i < placeholders.size(); i++) {
             Placeholder placeholder = placeholders.get(i);
-            Bytes rest = line.slice(at, line.size() - at);
             if (placeholder.name().startsWith("*")) {
+                Bytes rest = Ascii.suffix(line, Ascii.afterPadding(line, at));
                 return Optional.of(withRest(fields, placeholder.name(), rest));
             }
-            int length = lengthOf(placeholder, rest);
-            if (length < 0 || (i < placeholders.size() - 1 && hasTabOrLineBreak(rest, length))) {
+            int end = endOf(placeholder, line, at);
+            if (end < 0 || (i < placeholders.size() - 1 && hasTabOrLineBreak(line, at, end))) {
                 return Optional.empty();
             }
             if (!placeholder.name().equals(DROPPED)) {
-                fields.add(new Field(placeholder.name(), rest.slice(0, length)));
+                fields.add(new Field(placeholder.name(), withoutPadding(line, at, end)));
             }
-            at += length + placeholder.following().size();
+            at = placeholder.following().endOfMatchAt(line, end);
         }
-        return at == line.size() ? Optional.of(new ParsedLine(fields, Optional.empty())) : Optional.empty();
+        return Ascii.afterPadding(line, at) == line.size()
+                ? Optional.of(new ParsedLine(fields, Optional.empty()))
+                : Optional.empty();
+    }
+
+    private static Bytes withoutPadding(Bytes line, int from, int to) {
+        int end = Ascii.beforePadding(line, from, to);
+        int start = Math.min(end, Ascii.afterPadding(line, from));
+        return line.slice(start, end - start);
     }
 
     /** Any sentence has the literals of a pattern that has only spaces between its placeholders. */
     @Override
     public boolean mayHide(String field, Bytes text) {
         boolean hasField = placeholders.stream().anyMatch(each -> each.name().equals(field));
-        boolean hasOnlySpaces = isBlank(start) && placeholders.stream().allMatch(each -> isBlank(each.following()));
+        boolean hasOnlySpaces = start.isBlank()
+                && placeholders.stream().allMatch(each -> each.following().isBlank());
         return hasField && !hasOnlySpaces && hasLiteralsInOrder(text);
-    }
-
-    private static boolean isBlank(Bytes literal) {
-        return Ascii.afterSpaces(literal, 0) == literal.size();
     }
 
     /** Returns whether a text has all literal parts of this pattern in their order, with anything around them. */
     boolean hasLiteralsInOrder(Bytes text) {
-        int found = new TwoWaySearch(start).indexIn(text);
-        int at = found + start.size();
+        Literal literal = start;
+        int found = literal.indexIn(text, 0);
         for (int i = 0; i < placeholders.size() && found >= 0; i++) {
-            Placeholder placeholder = placeholders.get(i);
-            found = placeholder.search().indexIn(text.part(at, text.size()));
-            at += found + placeholder.following().size();
+            int at = literal.endOfMatchAt(text, found);
+            literal = placeholders.get(i).following();
+            found = literal.indexIn(text, at);
         }
         return found >= 0;
     }
 
-    /** Returns how many bytes at the start of the text the placeholder takes, or -1 if it does not fit. */
-    private static int lengthOf(Placeholder placeholder, Bytes text) {
-        Bytes following = placeholder.following();
-        int length = following.isEmpty() ? text.size() : placeholder.search().indexIn(text);
-        if (length < 0 || !placeholder.isInQuotes()) {
-            return length;
+    /** Returns where the literal text after the placeholder begins, or -1 if the placeholder does not fit. */
+    private static int endOf(Placeholder placeholder, Bytes line, int from) {
+        Literal following = placeholder.following();
+        if (following.isEmpty()) {
+            return line.size();
         }
-        int quote = Ascii.closingQuote(text, 0);
-        if (Ascii.at(following, 0) == '"') {
+        // A run of spaces is one separator, and not several with an empty word between them.
+        boolean isWord = following.isOneSpace() && (from == 0 || line.at(from - 1) == ' ');
+        int end = following.indexIn(line, isWord ? Ascii.afterPadding(line, from) : from);
+        if (end < 0 || !placeholder.isInQuotes()) {
+            return end;
+        }
+        int quote = Ascii.closingQuote(line, from);
+        if (following.beginsWithQuote()) {
             // The search may have stopped at an escaped quote.
-            return Ascii.hasAt(text, quote, following) ? quote : -1;
+            return following.endOfMatchAt(line, quote) >= 0 ? quote : -1;
         }
-        return length <= quote ? length : -1;
+        return end <= quote ? end : -1;
     }
 
-    private static boolean hasTabOrLineBreak(Bytes text, int length) {
-        for (int i = 0; i < length; i++) {
+    private static boolean hasTabOrLineBreak(Bytes text, int from, int to) {
+        for (int i = from; i < to; i++) {
             if (Ascii.isTabOrLineBreak(text.at(i))) {
                 return true;
             }
@@ -180,6 +194,6 @@ final class LinePattern implements LogFormat {
             return new ParsedLine(fields, Optional.of(rest));
         }
         fields.addAll(pairs.get().fields());
-        return new ParsedLine(fields, Optional.empty());
+        return new ParsedLine(fields, pairs.get().rest());
     }
 }

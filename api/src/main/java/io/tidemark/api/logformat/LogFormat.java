@@ -9,7 +9,7 @@ interface LogFormat {
     /**
      * Returns empty unless this format fits the whole line.
      *
-     * @param line has no line ending
+     * @param line does not end with a line break, but may continue over several lines
      */
     Optional<ParsedLine> parse(Bytes line);
 

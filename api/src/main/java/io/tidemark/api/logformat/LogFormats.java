@@ -90,6 +90,11 @@ public final class LogFormats {
         return field.equals(ParsedLine.LEVEL) && typed.contains("lambda");
     }
 
+    /** Returns whether some line of the format {@code lambda} has this field, such as {@code lambda.status}. */
+    public static boolean isFieldOfLambda(String field) {
+        return LambdaFormat.hasField(field);
+    }
+
     /** The prefix may have braces too, so the object begins at the first brace before a quote. */
     private static Optional<ParsedLine> jsonAfterPrefix(Bytes line) {
         Bytes rest = line;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The format {@code logfmt}: a line in which every word is a pair, such as {@code level=info msg="job done"}. */
+/**
+ * The format {@code logfmt}: a line in which every word is a pair, such as {@code level=info msg="job done"}. A later
+ * line with other text, such as a stack trace, begins the rest.
+ */
 final class Logfmt {
     /** A pair of three bytes needs a hundred in the heap. */
     private static final int MAX_PAIRS = 10_000;
@@ -17,25 +20,47 @@ final class Logfmt {
 
     private Logfmt() {}
 
-    static Optional<ParsedLine> parse(Bytes line) {
+    static Optional<ParsedLine> parse(Bytes text) {
         List<Field> pairs = new ArrayList<>();
-        int at = Ascii.afterSpaces(line, 0);
-        while (at < line.size()) {
-            int equals = afterKey(line, at);
-            if (equals == at || Ascii.at(line, equals) != '=' || pairs.size() == MAX_PAIRS) {
-                return Optional.empty();
+        int at = Ascii.afterSpaces(text, 0);
+        while (at < text.size()) {
+            int pairsBefore = pairs.size();
+            int next = addLine(text, at, pairs);
+            if (next < 0) {
+                return parsed(pairs.subList(0, pairsBefore), Optional.of(Ascii.suffix(text, at)));
+            }
+            at = Ascii.afterSpaces(text, next);
+        }
+        return parsed(pairs, Optional.empty());
+    }
+
+    private static Optional<ParsedLine> parsed(List<Field> pairs, Optional<Bytes> rest) {
+        return pairs.isEmpty() ? Optional.empty() : Optional.of(new ParsedLine(pairs, rest));
+    }
+
+    /** Adds the pairs of one line and returns its end. Returns -1 at a word that is not a pair. */
+    private static int addLine(Bytes text, int start, List<Field> pairs) {
+        int at = start;
+        while (at < text.size() && !Ascii.isLineBreak(text.at(at))) {
+            if (Ascii.isSpace(text.at(at))) {
+                at++;
+                continue;
+            }
+            int equals = afterKey(text, at);
+            if (equals == at || Ascii.at(text, equals) != '=' || pairs.size() == MAX_PAIRS) {
+                return -1;
             }
             int from = equals + 1;
-            boolean isQuoted = Ascii.at(line, from) == '"';
-            int end = isQuoted ? Ascii.closingQuote(line, from + 1) + 1 : Ascii.afterWord(line, from);
-            if (end != line.size() && !Ascii.isSpace(Ascii.at(line, end))) {
-                return Optional.empty();
+            boolean isQuoted = Ascii.at(text, from) == '"';
+            int end = isQuoted ? Ascii.closingQuote(text, from + 1) + 1 : Ascii.afterWord(text, from);
+            if (end != text.size() && !Ascii.isSpace(Ascii.at(text, end))) {
+                return -1;
             }
-            Bytes value = line.slice(from, end - from);
-            pairs.add(new Field(line.slice(at, equals - at).utf8(), isQuoted ? JsonEscapes.unquote(value) : value));
-            at = Ascii.afterSpaces(line, end);
+            Bytes value = text.slice(from, end - from);
+            pairs.add(new Field(text.slice(at, equals - at).utf8(), isQuoted ? JsonEscapes.unquote(value) : value));
+            at = end;
         }
-        return pairs.isEmpty() ? Optional.empty() : Optional.of(new ParsedLine(pairs, Optional.empty()));
+        return at;
     }
 
     private static int afterKey(Bytes line, int from) {

@@ -8,7 +8,7 @@ import java.util.Optional;
  * What a format has found in a line.
  *
  * @param rest the end of the line, which the format has not divided into fields. If it is a JSON object, its fields
- *     belong to the line. Otherwise it is the field {@link #MESSAGE}.
+ *     belong to the line. Otherwise it is the field {@link #MESSAGE}, unless the line has one.
  * @param defaultLevel the field {@link #LEVEL}, unless a JSON object in the rest has one
  */
 public record ParsedLine(List<Field> fields, Optional<Bytes> rest, Optional<Bytes> defaultLevel) {

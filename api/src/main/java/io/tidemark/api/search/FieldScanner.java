@@ -205,24 +205,24 @@ final class FieldScanner {
             if (json.orElse(null) instanceof Struct object) {
                 members.addAll(object.members());
             } else {
-                addIfNeeded(members, valuePaths, ParsedLine.MESSAGE, rest);
+                addUnlessPresent(members, valuePaths, ParsedLine.MESSAGE, rest);
                 unparsed = reported(new UnparsedText(rest, formats, /* isMessage= */ true, defaultLevel.isPresent()));
             }
         }
-        if (defaultLevel.isPresent() && !hasMember(members, ParsedLine.LEVEL)) {
-            addIfNeeded(members, valuePaths, ParsedLine.LEVEL, defaultLevel.get());
+        if (defaultLevel.isPresent()) {
+            addUnlessPresent(members, valuePaths, ParsedLine.LEVEL, defaultLevel.get());
         }
         Struct fields = Struct.ofLine(members);
         return new Part(part.bytes(), part.type(), part.json(), Optional.of(fields), unparsed, Optional.empty());
     }
 
-    private static boolean hasMember(List<Member> members, String name) {
+    private static void addUnlessPresent(List<Member> members, PathNode valuePaths, String name, Bytes value) {
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).name().equals(name)) {
-                return true;
+                return;
             }
         }
-        return false;
+        addIfNeeded(members, valuePaths, name, value);
     }
 
     private static void addIfNeeded(List<Member> members, PathNode valuePaths, String name, Bytes value) {

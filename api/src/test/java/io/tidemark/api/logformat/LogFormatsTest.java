@@ -7,6 +7,8 @@ import io.tidemark.common.Bytes;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogFormatsTest {
     private static final String NO_FIT = "-";
     private static final String CLIENT = "10.0.0.1 - ann [20/May/2026:10:00:00 +0000] ";
+    private static final String EXPORT = "2026-05-20T10:00:01.000Z ";
+    private static final String TAIL = "2026-05-20T10:00:01.000000+00:00 2026/05/20/[$LATEST]0123abcd ";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -32,6 +36,9 @@ class LogFormatsTest {
         [WARNING]→2026-05-20T10:00:00.000Z→r1→slow¶          | level=WARNING;time=2026-05-20T10:00:00.000Z;request_id=r1;*slow
         [INFO]→2026-05-20T10:00:00.000Z→→starting            | level=INFO;time=2026-05-20T10:00:00.000Z;request_id=;*starting
         [ERROR] KeyError: 7¶Traceback (most recent call last):¶ | level=ERROR;*KeyError: 7¶Traceback (most recent call last):
+        2026-05-20T10:00:00.000Z→r1→ERROR→Invoke Error →{"errorType":"E"}¶ | time=2026-05-20T10:00:00.000Z;request_id=r1;level=ERROR;message=Invoke Error;*{"errorType":"E"}
+        2026-05-20T10:00:00.000Z→r1→ERROR→Invoke Error →{"errorTy | time=2026-05-20T10:00:00.000Z;request_id=r1;level=ERROR;*Invoke Error →{"errorTy
+        2026-05-20T10:00:00.000Z→r1→INFO→{"a": →{"b":1}}     | time=2026-05-20T10:00:00.000Z;request_id=r1;level=INFO;*{"a": →{"b":1}}
         [ERROR] disk full                                    | -
         2026-05-20T10:00:00.000Z→INFO→main.go:12→started     | -
         1→2→INFO→4                                           | -
@@ -39,7 +46,23 @@ class LogFormatsTest {
         STOP RequestId: r1                                   | -
         """)
     void lambdaLineHasTheFieldsOfItsKind(String line, String fields) {
-        assertThat(parse(LogFormats.DEFAULT, line).replace("lambda.", "")).isEqualTo(fields);
+        for (String prefix : List.of("", EXPORT, TAIL)) {
+            assertThat(parse(LogFormats.DEFAULT, prefix + line).replace("lambda.", ""))
+                    .as(prefix)
+                    .isEqualTo(fields);
+        }
+    }
+
+    @Test
+    void jsonObjectFitsLambdaOnlyAfterAPrefixOfCloudWatch() {
+        assertThat(parse(LogFormats.DEFAULT, EXPORT + "{\"url\":\"/a\", \"b\":1}¶"))
+                .isEqualTo("*{\"url\":\"/a\", \"b\":1}");
+        assertThat(parse(LogFormats.DEFAULT, TAIL + "{\"a\":1}")).isEqualTo("*{\"a\":1}");
+        for (String prefix : List.of("", EXPORT + "level=error ", EXPORT + EXPORT, TAIL + "a/b ")) {
+            assertThat(parse(LogFormats.DEFAULT, prefix + "{\"a\":1}"))
+                    .as(prefix)
+                    .isEqualTo(NO_FIT);
+        }
     }
 
     @ParameterizedTest
@@ -47,6 +70,10 @@ class LogFormatsTest {
         level=error msg="disk \\"a\\" is full" n= ¶ | level=error;msg=disk "a" is full;n=
         url=/a?b=c  größe=5→sample#load=2           | url=/a?b=c;größe=5;sample#load=2
         dir="C:\\\\" code="\\x1b\\u00fc" a="" a=2   | dir=C:\\;code=\\x1bü;a=;a=2
+        a=1 b="x y"¶panic: no¶¶goroutine 1¶         | a=1;b=x y;*panic: no¶¶goroutine 1
+        a=1 b="x¶y" ¶c=3¶→d=4 failed¶e=5            | a=1;b=x¶y;c=3;*d=4 failed¶e=5
+        a=1 failed¶b=2                              | -
+        ¶failed                                     | -
         level=error failed                          | -
         msg="cut off                                | -
         msg="cut off\\                              | -
@@ -63,11 +90,17 @@ class LogFormatsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         "GET /a?b=1 HTTP/1.1" 200 12                      | method=GET;path=/a?b=1;protocol=HTTP/1.1;status=200;bytes=12
-        "GET / HTTP/1.1" 304 - "-" "curl/8 (a; \\"b\\")"¶ | method=GET;path=/;protocol=HTTP/1.1;status=304;referer=-;user_agent=curl/8 (a; \\"b\\")
+        "GET / HTTP/1.1" 304 - "-" "curl/8 (a; \\"b\\")"¶ | method=GET;path=/;protocol=HTTP/1.1;status=304;user_agent=curl/8 (a; \\"b\\")
         "GET / HTTP/2.0" 502 0 "/r" "bot" "10.0.0.2"      | method=GET;path=/;protocol=HTTP/2.0;status=502;bytes=0;referer=/r;user_agent=bot;*"10.0.0.2"
         "GET / HTTP/2.0" 502 0 "/r" "bot" rt=0.5          | method=GET;path=/;protocol=HTTP/2.0;status=502;bytes=0;referer=/r;user_agent=bot;rt=0.5
         "GET / HTTP/2.0" 500 7 "/r" "Mozi                 | method=GET;path=/;protocol=HTTP/2.0;status=500;bytes=7;*"/r" "Mozi
-        "-" 408 0 "-" "-"                                 | request=-;status=408;bytes=0;referer=-;user_agent=-
+        "-" 408 0 "-" "-"                                 | status=408;bytes=0
+        "\\x16" 400 0 "-" "-" rt=0.5 urt="-"               | request=\\x16;status=400;bytes=0;rt=0.5
+        "GET / HTTP/1.1" 500 7¶Error: no¶→at a¶           | method=GET;path=/;protocol=HTTP/1.1;status=500;bytes=7;*Error: no¶→at a
+        "GET / HTTP/1.1" 500 7 "/r" "bot"¶Error: no       | method=GET;path=/;protocol=HTTP/1.1;status=500;bytes=7;referer=/r;user_agent=bot;*Error: no
+        "GET / HTTP/1.1" 500 7 "-" "-" rt=1¶Error: no     | method=GET;path=/;protocol=HTTP/1.1;status=500;bytes=7;rt=1;*Error: no
+        "GET / HTTP/1.1" 500 7 "-" "-" "a"¶Error: no      | method=GET;path=/;protocol=HTTP/1.1;status=500;bytes=7;*"a"¶Error: no
+        "GET / HTTP/1.1" 200 7 "-" "-"¶a - - [b] "GET / HTTP/1.1" 500 7 | -
         "GET / HTTP/1.1" OK 12                            | -
         "GET / HTTP/1.1" 200 many                         | -
         "GET / HTT                                        | -
@@ -76,6 +109,19 @@ class LogFormatsTest {
         String start = "client=10.0.0.1;user=ann;time=20/May/2026:10:00:00 +0000;";
 
         assertThat(parse(LogFormats.DEFAULT, CLIENT + end)).isEqualTo(fields.equals(NO_FIT) ? fields : start + fields);
+    }
+
+    @Test
+    void accessLineWithADashForItsUserHasNoUser() {
+        assertThat(parse(LogFormats.DEFAULT, CLIENT.replace("ann", "-") + "\"-\" 408 -"))
+                .isEqualTo("client=10.0.0.1;time=20/May/2026:10:00:00 +0000;status=408");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a=1", CLIENT + "\"-\" 408 0", CLIENT + "\"-\" 408 0 \"-\" \"bot\""})
+    void lineEndingBeforeAStackTraceMayBeCrLf(String line) {
+        assertThat(parse(LogFormats.DEFAULT, line + "\r¶Error: no"))
+                .isEqualTo(parse(LogFormats.DEFAULT, line) + ";*Error: no");
     }
 
     @Test
@@ -93,8 +139,23 @@ class LogFormatsTest {
         <a>\\t\\<<b>>\\\\           | x→<y>\\                       | a=x;b=y
         "<a> <b>" <c>               | "-" 408 "x y" 1               | -
         "<a>" <c>                   | "x\\" y" 1                    | a=x\\" y;c=1
+        <_> <level> <message>       | 10:00  WARN   a  b            | level=WARN;message=a  b
+        <_>  <level> <_>            | 10:00 ERROR a                 | level=ERROR
+        <_>Z <level> 1 --- <_>      | 10:00Z  WARN   1  --- a       | level=WARN
+        <level> <message>           | ` WARN slow`                  | level=WARN;message=slow
+        [<level>] [<thread>] <_>    | [INFO ] [   main] a           | level=INFO;thread=main
+        a=<a> b=<b>                 | a=  b=2                       | a=;b=2
+        user <u> took <ms> ms       | user  took 5 ms               | u=;ms=5
+        a=<a> <b>                   | a= x y                        | a=;b=x y
+        at: <a> a a b <b>           | at:  x a  a   a b  y          | a=x a;b=y
+        <a> <b> <c>                 | x  z                          | -
+        <a> b <c>                   | x→b y                         | -
+        "<a>" <c>                   | "x\\" y"   1                  | a=x\\" y;c=1
+        <_>"GET <route> <_>         | a "GET /b HTTP/1.1" 200 "-"   | route=/b
+        <_> u=<u>\\n\\n<ex>: <_>    | failed u=7¶¶a.B: no¶→at c     | u=7;ex=a.B
         [<level>] <*json>           | [INFO] {"a":1}                | level=INFO;*{"a":1}
         <_> <*logfmt>               | 10:00 a=1 b=2                 | a=1;b=2
+        <_> <*logfmt>               | 10:00 a=1¶panic: no           | a=1;*panic: no
         <_> <*logfmt>               | 10:00 started                 | *started
         json                        | 10:00 [{main}] { "a":{"b":1}}¶ | *{ "a":{"b":1}}
         json                        | 10:00 {"a":1} done            | -
@@ -103,6 +164,27 @@ class LogFormatsTest {
         """)
     void patternFitsTheWholeLine(String format, String line, String fields) {
         assertThat(parse(LogFormats.of(List.of(format)), line)).isEqualTo(fields);
+    }
+
+    @Test
+    void literalTextIsFoundWhereARegexFindsIt() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            String literal = randomText(random, 1 + random.nextInt(5));
+            String line = randomText(random, random.nextInt(20));
+            int from = random.nextInt(line.length() + 1);
+            Matcher expected = Pattern.compile(literal.replaceAll(" +", " +")).matcher(line);
+
+            assertThat(new Literal(literal).indexIn(Bytes.utf8(line), from))
+                    .as("'%s' in '%s' from %d", literal, line, from)
+                    .isEqualTo(expected.find(from) ? expected.start() : -1);
+        }
+    }
+
+    private static String randomText(Random random, int length) {
+        return random.ints(length, 0, 3)
+                .mapToObj(i -> "ab ".substring(i, i + 1))
+                .collect(Collectors.joining());
     }
 
     @Test

@@ -120,6 +120,7 @@ abstract class LogSearchTest {
         path=/b      ~ shop:443 @'GET /a HTTP/1.1' 502 12           ~ 0
         ms>1         ~ shop:443 @'GET /a HTTP/1.1' 502 12           ~ 0
         lambda.duration_ms>1 ~ 10:00 a/b REPORT RequestId: r1 Duration: 2 ms ~ 1
+        lambda.type=REPORT ~ 10:00 a/b REPORT RequestId: r1 Duration: 2 ms ~ 1
         level=error  ~ a/b [ERROR]\t2026-05-20T10:00:00.000Z\tr1\tfailed ~ 1
         level=error  ~ a/b [INFO]\t2026-05-20T10:00:00.000Z\tr1\tpaid ~ 0
         """)
@@ -152,7 +153,34 @@ abstract class LogSearchTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"2026-05-20T10:00:01.000Z ", "2026-05-20T10:00:01.000000+00:00 2026/05/20/[7]0a1b "})
+    void lambdaLinesHaveTheirFieldsAfterAPrefixOfCloudWatch(String prefix) {
+        append(List.of(
+                prefix + NODE + "ERROR\tInvoke Error \t{'errorType':'TypeError'}\n",
+                prefix + "[ERROR]\t" + NODE + "db down\n",
+                prefix + "{'level':'error','ms':7}\n",
+                prefix + "REPORT RequestId: r1\tDuration: 3000.00 ms\tStatus: timeout\n"));
+
+        assertSelects("'where':'level=error'", "0 1 2", 0);
+        assertSelects("'where':'errorType=TypeError and message=Invoke Error'", "0", 0);
+        assertSelects("'where':'ms>5 or lambda.status=timeout'", "2 3", 0);
+    }
+
+    @Test
+    void stackTraceIsTheMessageOfALineThatHasNone() {
+        append(List.of(
+                "level=error message=failed\npanic: no user=ann",
+                "level=warn\npanic: no",
+                ACCESS + "'GET /a HTTP/1.1' 500 7\nError: no"));
+
+        assertSelects("'where':'level=error or status=500'", "0 2", 0);
+        assertSelects("'where':'message=panic*'", "1", 0);
+        assertSelects("'where':'user=ann'", "", 1);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '~', textBlock = """
+        <_> job <name> took <ms> ms ~ 10:00 job backup  took  30 ms (retry) ~ 1
         <_> job <name> took <ms> ms ~ 10:00 job backup took 30 ms (retry)   ~ 1
         <_> job <name> took <ms> ms ~ 10:00 job backup took 30 ms¶  at Jobs ~ 1
         <_> job <name> took <ms> ms ~ 10:00 backup took 30 ms, said the job ~ 0
