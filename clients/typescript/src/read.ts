@@ -220,7 +220,7 @@ function checkUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
   const search = `on ${example.field}` + (mark ? ` with a decimal ${mark}` : "");
   if (example.expected === "fields") {
     warnOnce(
-      `In ${topic}, the read leaves out records that might match, but could not be parsed`,
+      `In ${topic}, the read leaves out records that might match, but could not be parsed or compared`,
       `: ${count} so far, such as ${toJson(example.value)}. Give their format with parse.`,
     );
     return;

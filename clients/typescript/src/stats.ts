@@ -138,8 +138,14 @@ export class StatsRead {
       : this.#readChain(pages, first.next_page_token));
     if (this.#example?.expected === "fields") {
       warn(
-        `In ${this.#topic}, ${this.#uncompared} of the records have a text that might count,` +
-          ` but that no format of parse fits, such as ${toJson(this.#example.value)}.`,
+        `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be parsed or compared.` +
+          " At least one is a text that might count, but that no format of parse fits," +
+          ` such as ${toJson(this.#example.value)}.`,
+      );
+    } else if (this.#example?.expected === "time") {
+      warn(
+        `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be compared, such as` +
+          ` ${toJson(this.#example.value)} in ${this.#example.field}.`,
       );
     } else if (this.#example) {
       warn(

@@ -216,7 +216,7 @@ def _check_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
     if example["expected"] == "fields":
         warn_once(
-            f"In {start.topic}, the read leaves out records that might match, but could not be parsed",
+            f"In {start.topic}, the read leaves out records that might match, but could not be parsed or compared",
             f": {uncompared['count']} so far, such as {example['value']!r}. Give their format with parse.",
         )
         return

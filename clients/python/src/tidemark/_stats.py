@@ -149,8 +149,14 @@ class StatsRead:
             self._read_chain(self._pages, token)
         if _is_unparsed(self._example):
             warn(
-                f"In {self._topic}, {self._uncompared} of the records have a text that might count,"
-                f" but that no format of parse fits, such as {self._example['value']!r}."
+                f"In {self._topic}, {self._uncompared} of the records have a value that could not be parsed or"
+                " compared. At least one is a text that might count, but that no format of parse fits,"
+                f" such as {self._example['value']!r}."
+            )
+        elif self._uncompared and self._example["expected"] == "time":
+            warn(
+                f"In {self._topic}, {self._uncompared} of the records have a value that could not be compared,"
+                f" such as {self._example['value']!r} in {self._example['field']}."
             )
         elif self._uncompared:
             warn(

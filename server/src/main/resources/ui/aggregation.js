@@ -163,7 +163,7 @@ export class Aggregation {
 function aboutUncompared({ count: records, example }) {
   const value = quoted(example.value);
   if (example.expected === "fields") {
-    return `${count(records, "record")} could not be parsed, such as ${value}. Give a parse pattern that fits.`;
+    return `${count(records, "record")} could not be parsed or compared. Give a parse pattern that fits ${value}.`;
   }
   return (
     `${count(records, "record")} with a value that could not be added or compared, such as ${value} in ` +

@@ -6,18 +6,22 @@ import { decodedText } from './decoded.js';
 const FORMULA = /^(?![+-]?[.,]?\d[\d.,]*([eE][+-]?\d+)?$)([ \t-\r]*[=+\-@＝＋－＠]|[\t\r])/;
 
 /** The cells that the command puts in quotes. */
-const NEEDS_QUOTES = /^[\0-#]|[",\r\n]|[\0- ]$/;
+const NEEDS_QUOTES = /^$|^[\0-#]|[",\r\n]|[\0- ]$/;
 
 export const CSV_HEADER = 'time,partition,offset,key,value\n';
 
-export const csvLine = (record) => `${[localTime(record.timestamp) || '""', record.partition_id, record.offset,
+export const csvLine = (record) => `${[localTime(record.timestamp), record.partition_id, record.offset,
   cell(record.key, record.decoded_key), cell(record.value, record.decoded_value)].join(',')}\n`;
 
 function cell({ type, data }, decoded) {
-  return csvCell(decodedText(decoded) ?? (type === 'BINARY' && data ? `base64:${data}` : data ?? ''));
+  return csvCell(decodedText(decoded) ?? (type === 'BINARY' && data ? `base64:${data}` : data));
 }
 
+/** As in PostgreSQL, null is nothing at all, and an empty string is a pair of quotes. */
 export function csvCell(shown) {
+  if (shown === null || shown === undefined) {
+    return '';
+  }
   const text = FORMULA.test(shown) ? `'${shown}` : shown;
   return NEEDS_QUOTES.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

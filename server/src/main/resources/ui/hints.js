@@ -48,8 +48,8 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
     return page ? page.data.length > 0 : otherwise;
   };
 
-  const rules = areMet ? [hiddenField, otherField, keptUnread, thousands]
-    : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, textField, numberKey];
+  const rules = areMet ? [hiddenField, otherField, keptUnread, thousands, statusClass]
+    : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, statusClass, textField, numberKey];
   const hints = new Set(mayHideName ? fieldsAsText(view.search, conditions, fields) : []);
   for (const condition of records.length ? doubtful : []) {
     for (const rule of areMet && condition.operator === '=' ? [otherCase, otherField] : rules) {
@@ -106,6 +106,14 @@ async function keptUnread({ path, operator, value }, { fields, findInSample }) {
   return example && `${written(path, operator, value)} also finds each value that it cannot compare, such as ${quoted(example)}.`;
 }
 
+/** People write 5xx for the HTTP statuses from 500 to 599, and so do a few logs. */
+function statusClass({ path, operator, value }, { fields }) {
+  const isClass = (text) => /^\dxx$/i.test(text);
+  const example = isClass(value) && !textsAt(path, fields).some(isClass)
+    && fields.get(path)?.find((each) => !isObject(each) && /^\d{3}$/.test(each));
+  return example && `The field ${nameOf(path)} is a number in recent records, such as ${example}. Write ${written(path, operator, `${value[0]}*`)}`;
+}
+
 function thousands({ path, value }, { fields, range }) {
   const withPoint = textsAt(path, fields).filter((text) => /^-?\d*\.\d+$/.test(text));
   return !range.decimal_mark && isNumber(value) && withPoint.length && withPoint.every((text) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(text))
@@ -126,8 +134,10 @@ async function missingField({ path }, { records, fields, finds }) {
 
 /** Returns a question with a space before it, or an empty text. */
 export function didYouMean(path, fields) {
+  // The object that lacks the field is not what the user has meant.
+  const others = [...fields.keys()].filter((other) => !path.startsWith(`${other}.`) || !fields.get(other).some(isObject));
   const nearest = [path, `lambda.${nameOf(path)}`].filter((name) => fields.has(`value.${name}`)).map((name) => nameOf(`value.${name}`))[0]
-    ?? (!fields.has(path) && nearestName(nameOf(path), [...fields.keys()].map(nameOf)));
+    ?? (!fields.has(path) && nearestName(nameOf(path), others.map(nameOf)));
   return nearest ? ` Did you mean ${nearest}?` : '';
 }
 

@@ -226,7 +226,7 @@ function tableOf(rows, view, buckets, fileName) {
 
   function exportRows() {
     const lines = [columns.map(({ head }) => head.name), ...rows.map((row) => columns.map(({ text }) => text(row)))];
-    const csv = lines.map((cells) => `${cells.map((cell) => csvCell(String(cell ?? ""))).join(",")}\n`);
+    const csv = lines.map((cells) => `${cells.map((cell) => csvCell(cell?.toString())).join(",")}\n`);
     save(new File(csv, fileName, { type: "text/csv" }));
   }
 

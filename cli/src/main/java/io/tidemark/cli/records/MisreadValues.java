@@ -13,7 +13,23 @@ import java.util.stream.Stream;
 /** Hints at texts that change the answer of a condition, although the API does not count them as uncompared. */
 record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
     Optional<String> hintFor(Condition condition) {
-        return condition.isKey() ? Optional.empty() : keptUnread(condition).or(() -> thousands(condition));
+        return condition.isKey()
+                ? Optional.empty()
+                : keptUnread(condition).or(() -> thousands(condition)).or(() -> statusClass(condition));
+    }
+
+    /** People write 5xx for the HTTP statuses from 500 to 599, and so do a few logs. */
+    private Optional<String> statusClass(Condition condition) {
+        if (!condition.typed().matches("(?i)\\dxx") || texts(condition).anyMatch(text -> text.matches("(?i)\\dxx"))) {
+            return Optional.empty();
+        }
+        return newest.sample().valuesAt(Condition.fullPath(condition.path())).stream()
+                .map(JsonNode::asText)
+                .filter(value -> value.matches("\\d{3}"))
+                .findFirst()
+                .map(example -> "The field " + Condition.nameOf(Condition.fullPath(condition.path()))
+                        + " is a number in recent records, such as " + example + ". Write "
+                        + condition.with(condition.operator(), condition.typed().charAt(0) + "*"));
     }
 
     private Optional<String> keptUnread(Condition condition) {

@@ -19,12 +19,16 @@ import java.util.Optional;
 final class NewestRecords {
     private static final int RECORDS = 100;
 
+    /** A second search of so many records adds little to the time of a command. */
+    private static final long SMALL_TOPIC_OFFSETS = 100_000;
+
     private final ApiClient api;
     private final SourceOptions source;
     private final ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", "newest");
     private Optional<RecordSample> sample = Optional.empty();
     private boolean isRangeEmpty;
     private boolean isWholeRange;
+    private boolean isSmallTopic;
     private boolean mayScan = true;
 
     /** @param range the parameters of the API for the times and partitions of the search */
@@ -43,6 +47,12 @@ final class NewestRecords {
             Page page = read(query.put("limit", RECORDS).put("fields", "*"));
             isRangeEmpty = page.records().isEmpty() && !page.fields().has("next_page_token");
             isWholeRange = !page.fields().has("next_page_token");
+            isSmallTopic = page.fields()
+                            .path("end_offsets")
+                            .valueStream()
+                            .mapToLong(end -> end.path("offset").asLong())
+                            .sum()
+                    <= SMALL_TOPIC_OFFSETS;
             sample = Optional.of(
                     new RecordSample((isRangeEmpty ? read(query.remove(List.of("from", "to"))) : page).records()));
         }
@@ -79,6 +89,21 @@ final class NewestRecords {
                             Instant.ofEpochMilli(times.getMax()).plusMillis(1).toString());
         }
         return Optional.of(read(probe));
+    }
+
+    /**
+     * Returns the newest record that matches, if one page reaches it. This is a second scan, so it is left to small
+     * topics and to log lines, in which a runtime and a logging library often disagree on the case of a level.
+     */
+    RecordSample findBeyondSample(ArrayNode patterns, Optional<String> key) {
+        boolean hasLogLines = sample().hasLogLines();
+        if (isWholeRange || !(isSmallTopic || hasLogLines)) {
+            return new RecordSample(List.of());
+        }
+        ObjectNode probe = query.deepCopy().put("limit", 1);
+        probe.set("filters", patterns);
+        key.ifPresent(wanted -> probe.put("key", wanted));
+        return new RecordSample(read(probe).records());
     }
 
     private ObjectNode probe(String path, ArrayNode allowed) {

@@ -267,7 +267,8 @@ public final class ReadCommand implements Runnable {
         firstHints.ifPresent(own -> own.print(count > 0));
         printer.warnOfUnseenFields(
                 spec.commandLine().getErr(),
-                record -> RecordSample.namesIn(record, api, range.source, conditions.parse));
+                conditions.parse,
+                record -> RecordSample.of(record, api, range.source, conditions.parse));
         if (count == 0 && heldBack.isEmpty() && Terminal.showsErrors()) {
             (firstHints.isPresent() ? whyEmpty(hints) : Optional.of("No new records."))
                     .ifPresent(spec.commandLine().getErr()::println);

@@ -16,10 +16,8 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.common.Bytes;
-import io.tidemark.topic.NearestName;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -36,11 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.commons.csv.CSVFormat;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -50,10 +47,6 @@ final class RecordPrinter {
     private static final int MAX_COLUMN_WIDTH = 36;
     private static final int MAX_HELD_BYTES = 16 << 20;
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:|xxx", Locale.ROOT);
-
-    /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
-    private static final Pattern FORMULA =
-            Pattern.compile("(?![+-]?[.,]?\\d[\\d.,]*([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
 
     /** Deeper values are printed as strings, because programs such as jq refuse them. */
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -177,7 +170,7 @@ final class RecordPrinter {
         switch (format) {
             case TABLE -> records.forEach(r -> row(time(r), "" + r.partition(), "" + r.offset(), tableCells(r)));
             case JSONL, JSON -> jsonLines(records).forEach(this::line);
-            case CSV -> records.forEach(r -> csvRow(time(r), r.partition() + "," + r.offset(), cells(r)));
+            case CSV -> records.forEach(r -> csvRow(time(r), r.partition() + "," + r.offset(), csvCells(r)));
             case VALUE -> records.forEach(record -> value(record.value()));
         }
         out.send();
@@ -193,14 +186,19 @@ final class RecordPrinter {
                 : records.stream().map(this::json);
     }
 
-    /** Names the fields that were missing in all printed records. They are probably misspelled. */
-    synchronized void warnOfUnseenFields(PrintWriter errors, Function<ReadRecord, List<String>> allFields) {
+    /**
+     * Names the fields that were missing in all printed records. They are probably misspelled.
+     *
+     * @param withAllFields reads a record again
+     */
+    synchronized void warnOfUnseenFields(
+            PrintWriter errors, ParseOption parse, Function<ReadRecord, RecordSample> withAllFields) {
         if (example.isEmpty() || unseenFields.isEmpty()) {
             return;
         }
-        List<String> known = allFields.apply(example.get());
+        RecordSample sample = withAllFields.apply(example.get());
         unseenFields.forEach(name -> errors.println(Terminal.safe(
-                "tidemark: no printed record has the field " + name + "." + NearestName.hint(name, known))));
+                "tidemark: no printed record has the field " + name + "." + sample.adviceOnMissing(name, parse))));
     }
 
     private void printHeader(List<ReadRecord> first) {
@@ -221,12 +219,17 @@ final class RecordPrinter {
         }
     }
 
-    private List<String> cells(ReadRecord record) {
+    /** A missing field, JSON's null and a null key or value all give null. */
+    private List<@Nullable String> csvCells(ReadRecord record) {
+        List<@Nullable String> cells = new ArrayList<>(widths.length);
         if (fields.isEmpty()) {
-            return List.of(record.key().shown(), record.value().shown());
+            cells.add(record.key().isNull() ? null : record.key().shown());
+            cells.add(record.value().isNull() ? null : record.value().shown());
+            return cells;
         }
-        List<String> cells = Arrays.asList(fieldsOf(record));
-        cells.replaceAll(RecordPrinter::textOf);
+        for (String json : fieldsOf(record)) {
+            cells.add(json.isEmpty() || json.equals("null") ? null : textOf(json));
+        }
         return cells;
     }
 
@@ -252,7 +255,9 @@ final class RecordPrinter {
     private List<String> tableCells(ReadRecord record) {
         return fields.isEmpty()
                 ? List.of(record.key().shown(), shownValue(record))
-                : Stream.concat(cells(record).stream(), record.flags().stream().map(flag -> "(" + flag + ")"))
+                : Stream.concat(
+                                Arrays.stream(fieldsOf(record)).map(RecordPrinter::textOf),
+                                record.flags().stream().map(flag -> "(" + flag + ")"))
                         .toList();
     }
 
@@ -289,15 +294,10 @@ final class RecordPrinter {
                         .collect(Collectors.joining("  ")));
     }
 
-    private void csvRow(String time, String place, List<String> cells) {
-        StringBuilder row = new StringBuilder(200).append(time.isEmpty() ? "\"\"" : time);
-        row.append(',').append(place);
-        try {
-            for (String text : cells) {
-                CSVFormat.RFC4180.print(cell(text), row, /* newRecord= */ false);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private void csvRow(String time, String place, List<? extends @Nullable String> cells) {
+        StringBuilder row = new StringBuilder(200).append(time).append(',').append(place);
+        for (String text : cells) {
+            CsvCell.append(row.append(','), text);
         }
         line(row.toString());
     }
@@ -326,11 +326,6 @@ final class RecordPrinter {
         return part == null
                 ? Bytes.wrap(payload.bytes())
                 : Bytes.wrap(part.array()).slice(part.arrayOffset() + part.position(), part.remaining());
-    }
-
-    static String cell(String text) {
-        boolean isPlain = text.isEmpty() || Character.isLetterOrDigit(text.charAt(0));
-        return !isPlain && FORMULA.matcher(text).lookingAt() ? "'" + text : text;
     }
 
     /** Writes the record as the API does, but always on one line, and so that {@code load} gets the same bytes back. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.logformat.LogFormats;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -14,6 +15,8 @@ import io.tidemark.cli.client.TopicPages;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.common.Bytes;
+import io.tidemark.topic.NearestName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,8 +54,8 @@ final class RecordSample {
         }
     }
 
-    /** Returns the names of the fields of one record. Returns none if it cannot be read again. */
-    static List<String> namesIn(ReadRecord record, ApiClient api, SourceOptions source, ParseOption parse) {
+    /** Reads one record again, with all its fields. The sample is empty if that fails. */
+    static RecordSample of(ReadRecord record, ApiClient api, SourceOptions source, ParseOption parse) {
         Map<String, String> query = new HashMap<>(parse.parameters());
         query.putAll(TopicPages.FORMATS);
         query.putAll(Map.of(
@@ -60,10 +63,9 @@ final class RecordSample {
         try {
             String path = source.path() + "/partitions/" + record.partition() + "/records";
             Page page = TopicPages.parse(api.bytes(ApiCall.get(path, query)));
-            return new RecordSample(page.records())
-                    .paths().stream().map(Condition::nameOf).toList();
+            return new RecordSample(page.records());
         } catch (CommandFailure hintsNeverFailACommand) {
-            return List.of();
+            return new RecordSample(List.of());
         }
     }
 
@@ -106,6 +108,43 @@ final class RecordSample {
     boolean isPlainJson() {
         return records.stream().noneMatch(ReadRecord::isDecoded)
                 && valuesAt("value").stream().allMatch(JsonNode::isObject);
+    }
+
+    /** Returns whether any value is a line of text with fields. */
+    boolean hasLogLines() {
+        return records.stream().anyMatch(record -> !isJson(record) && hasFieldsInValue(record));
+    }
+
+    private static boolean hasFieldsInValue(ReadRecord record) {
+        return record.fields()
+                .propertyStream()
+                .anyMatch(field -> Condition.fullPath(field.getKey()).startsWith("value."));
+    }
+
+    private static boolean isJson(ReadRecord record) {
+        return LogFormats.looksLikeJsonObject(Bytes.utf8(record.value().shown()));
+    }
+
+    /** Returns the sentences that may explain why no record has this field, each after a space. */
+    String adviceOnMissing(String name, ParseOption parse) {
+        boolean isParseIgnored = !parse.formats.isEmpty()
+                && Condition.fullPath(name).startsWith("value.")
+                && records.stream().anyMatch(RecordSample::isJson);
+        return nearestName(name)
+                + (isParseIgnored ? " --parse does not apply to values that are JSON, or to the strings in them." : "");
+    }
+
+    private String nearestName(String name) {
+        if (LogFormats.isFieldOfLambda(name)) {
+            return "";
+        }
+        // The object that lacks the field is not what the user has meant.
+        List<String> names = paths().stream()
+                .filter(path -> !Condition.fullPath(name).startsWith(path + ".")
+                        || valuesAt(path).stream().noneMatch(JsonNode::isObject))
+                .map(Condition::nameOf)
+                .toList();
+        return NearestName.hint(name, names);
     }
 
     /** Returns the values of a field that are texts. */

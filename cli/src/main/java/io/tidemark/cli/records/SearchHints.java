@@ -9,7 +9,6 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.client.page.ReadRecord;
-import io.tidemark.topic.NearestName;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +34,7 @@ final class SearchHints {
     private final String topic;
     private final TextFilter filter;
     private final ConditionOptions conditions;
+    private final OtherCase otherCase;
     private final Set<String> hints = new LinkedHashSet<>();
     private final List<Wanted> otherFields = new ArrayList<>();
     private boolean hasPrinted;
@@ -61,6 +60,7 @@ final class SearchHints {
         this.newest = new NewestRecords(api, source, range, conditions);
         this.topic = source.topic;
         this.conditions = conditions;
+        this.otherCase = new OtherCase(newest, conditions);
     }
 
     /** Also looks whether these fields are misspelled. */
@@ -134,15 +134,18 @@ final class SearchHints {
                         .or(() -> textField(field))
                         .or(() -> hiddenField(field.path(), field.path()).filter(any -> otherFields.contains(field)))
                         .ifPresent(hints::add));
+        if (hints.isEmpty()) {
+            otherCase.inOlderRecords().ifPresent(hints::add);
+        }
     }
 
     /** @param isFound whether the result shows that a record meets the condition */
     private Optional<String> hintFor(Condition condition, boolean isFound) {
         if (isFound) {
-            return otherCase(condition).or(() -> otherField(condition));
+            return otherCase.inSample(condition).or(() -> otherField(condition));
         }
         return hiddenField(condition.path(), condition.with(condition.operator(), condition.typed()))
-                .or(() -> otherCase(condition))
+                .or(() -> otherCase.inSample(condition))
                 .or(() -> otherField(condition))
                 .or(() -> new MisreadValues(newest, conditions).hintFor(condition));
     }
@@ -163,29 +166,6 @@ final class SearchHints {
                         && word.matches("[\\pL_@$].*")
                         && condition.value().isTextual()
                         && newest.sample().paths().contains(Condition.fullPath(word)));
-    }
-
-    private Optional<String> otherCase(Condition condition) {
-        String text = condition.text();
-        if (conditions.ignoresCase
-                || !condition.equalsText()
-                || condition.isKey()
-                || text.toLowerCase(Locale.ROOT).equals(text.toUpperCase(Locale.ROOT))) {
-            return Optional.empty();
-        }
-        String path = Condition.fullPath(condition.path());
-        return newest.sample()
-                .textsAt(path)
-                .filter(text::equalsIgnoreCase)
-                .filter(other -> conditions
-                        .conditions()
-                        .noneMatch(named -> Condition.fullPath(named.path()).equals(path)
-                                && named.text().equals(other)))
-                .findFirst()
-                .map(other -> condition.with("=", condition.typed()) + " does not find " + NODES.textNode(other) + ". "
-                        + (conditions.conditions().anyMatch(Condition::needsCase)
-                                ? "Name each spelling, with \"or\"."
-                                : "--where-ignore-case finds it too."));
     }
 
     /** @param isOneMet whether a record is known to match one of the patterns */
@@ -223,8 +203,7 @@ final class SearchHints {
         if (sample.paths().contains("value." + field.path())) {
             return Optional.of(missing + " Did you mean value." + field.path() + "?");
         }
-        List<String> names = sample.paths().stream().map(Condition::nameOf).toList();
-        return Optional.of(missing + NearestName.hint(field.name(), names));
+        return Optional.of(missing + sample.adviceOnMissing(field.name(), conditions.parse));
     }
 
     private Optional<String> textField(Wanted field) {
@@ -247,8 +226,10 @@ final class SearchHints {
                 .forEach(side ->
                         comparable.addObject().putArray(operator).add(side).add(bound));
         String example = values.get(0).asText().replaceFirst("(?s)^(.{" + MAX_SHOWN_CHARS + "}).+", "$1…");
+        boolean isDate = bound.asText().matches("\\d{4}-.*");
         return Optional.of("The field " + field.name() + " is a text, such as \"" + example
-                        + "\". The search cannot compare that with " + bound.asText() + ".")
+                        + "\". The search cannot compare that with " + bound.asText() + "."
+                        + (isDate ? " To select records by their timestamp, use --from and --to." : ""))
                 .filter(any -> !newest.sampleHas(field.path(), comparable).orElse(true));
     }
 

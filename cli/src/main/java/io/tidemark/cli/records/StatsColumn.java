@@ -24,7 +24,6 @@ import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.commons.csv.CSVFormat;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -148,19 +147,19 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
     /** Returns a number that is largest for the first row of {@code --top}. */
     Optional<BigDecimal> rank(MergedGroup group) {
         try {
-            BigDecimal number = new BigDecimal(text(group, ""));
+            BigDecimal number = new BigDecimal(text(group).orElse(""));
             return Optional.of(kinds.contains(Kind.MIN) ? number.negate() : number);
         } catch (NumberFormatException noNumber) {
             return Optional.empty();
         }
     }
 
-    private String text(MergedGroup group, String forNull) {
+    private Optional<String> text(MergedGroup group) {
         JsonNode value = cell.apply(group);
         if (value.isNull()) {
-            return forNull;
+            return Optional.empty();
         }
-        return value.isTextual() ? value.asText() : json(value);
+        return Optional.of(value.isTextual() ? value.asText() : json(value));
     }
 
     private static String json(JsonNode value) {
@@ -179,24 +178,43 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
     /** Nothing in a group acts on a terminal, or becomes a formula in a spreadsheet. */
     static void print(
             List<StatsColumn> columns, List<MergedGroup> groups, RecordPrinter.Format format, CommandSpec spec) {
-        String forNull = format == RecordPrinter.Format.TABLE ? "(null)" : "";
-        Stream<Stream<String>> rows = Stream.concat(
-                Stream.of(columns.stream().map(StatsColumn::title)),
-                groups.stream().map(group -> columns.stream().map(column -> column.text(group, forNull))));
         Stream<String> lines = switch (format) {
             case TABLE ->
-                Listing.aligned(rows.map(row -> row.map(
-                                        text -> Terminal.safe(text.equals(text.strip()) ? text : '"' + text + '"'))
-                                .toList())
-                        .toList());
-            case CSV ->
-                rows.map(row ->
-                        CSVFormat.RFC4180.format(row.map(RecordPrinter::cell).toArray()));
+                Listing.aligned(rows(columns, groups).map(StatsColumn::tableRow).toList());
+            case CSV -> rows(columns, groups).map(StatsColumn::csvRow);
             default -> groups.stream().map(group -> jsonLine(columns, group));
         };
         Output out = Output.of(spec);
         lines.forEach(line -> out.line(Terminal.showsOutput() ? Terminal.safe(line) : line));
         out.send();
+    }
+
+    /** Returns the titles, and then a row for each group. */
+    private static Stream<List<Optional<String>>> rows(List<StatsColumn> columns, List<MergedGroup> groups) {
+        return Stream.concat(
+                Stream.of(columns.stream()
+                        .map(column -> Optional.of(column.title()))
+                        .toList()),
+                groups.stream()
+                        .map(group -> columns.stream()
+                                .map(column -> column.text(group))
+                                .toList()));
+    }
+
+    private static List<String> tableRow(List<Optional<String>> cells) {
+        return cells.stream()
+                .map(cell -> cell.orElse("(null)"))
+                .map(text -> Terminal.safe(text.equals(text.strip()) ? text : '"' + text + '"'))
+                .toList();
+    }
+
+    private static String csvRow(List<Optional<String>> cells) {
+        StringBuilder row = new StringBuilder();
+        for (Optional<String> cell : cells) {
+            CsvCell.append(row, cell.orElse(null));
+            row.append(',');
+        }
+        return row.substring(0, row.length() - 1);
     }
 
     private static String jsonLine(List<StatsColumn> columns, MergedGroup group) {

@@ -75,7 +75,7 @@ public final class TailCommand implements Runnable {
                     .ifPresent(hint -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(hint)));
         }
         printer.warnOfUnseenFields(
-                spec.commandLine().getErr(), record -> RecordSample.namesIn(record, api, source, parse));
+                spec.commandLine().getErr(), parse, record -> RecordSample.of(record, api, source, parse));
         if (follow) {
             new PartitionMixer(partitions, records -> {
                         printer.print(records);

@@ -53,7 +53,8 @@ final class UncomparedWarning {
         printed = sum.count();
         JsonNode value = sum.example().path("value");
         String cause = sum.hasUnparsed()
-                ? "no format of --parse fits a text that might match, such as " + value
+                ? "a value could not be parsed or compared. At least one is a text that might match, but that no"
+                        + " format of --parse fits, such as " + value
                 : "a value could not be compared, such as " + value + " in "
                         + Condition.nameOf(sum.example().path("field").asText());
         String text = String.format(

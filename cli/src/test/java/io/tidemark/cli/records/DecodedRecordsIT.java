@@ -182,7 +182,7 @@ final class DecodedRecordsIT {
         }
         String[] words = {plain, "--format=csv", "--fields=key,value,headers.h,headers.none"};
 
-        assertThat(run("read", words)).contains(",base64:/w==,base64:/w==,null").isEqualTo(run("tail", words));
+        assertThat(run("read", words)).contains(",base64:/w==,base64:/w==,\n").isEqualTo(run("tail", words));
         assertThat(run("read", plain))
                 .contains("\"JSON\",\"data\":[\"ä\"]", "\"BINARY\",\"data\":\"WyLAgCJd\"")
                 .isEqualTo(run("tail", plain));

@@ -58,9 +58,9 @@ class RecordPrinterTest {
     @Test
     void numberWithAnyDecimalMarkIsNoFormula() {
         assertThat(List.of("-9,35", "-1.200,50", "+1,200.50", "-.5", "-5.", "-1e3"))
-                .allMatch(number -> RecordPrinter.cell(number).equals(number));
+                .allMatch(number -> CsvCell.withoutFormula(number).equals(number));
         assertThat(List.of("-", "-,", "-1,A1", "-1,2+3", "=1,2"))
-                .allMatch(text -> RecordPrinter.cell(text).equals("'" + text));
+                .allMatch(text -> CsvCell.withoutFormula(text).equals("'" + text));
     }
 
     @Test

@@ -204,6 +204,8 @@ public final class SearchCases {
         lines   | url=/a?ids=1,2&sort=asc           | 1
         lines   | type=text/html; charset=utf-8     | 1
         lines   | error.*full                       | For a regular expression | --grep=error.*full
+        lines   | status=5xx                        | The field status is a number in recent records, such as 502. Write status=5*
+        lines   | status!=2XX                       | 3 ~ Write status!=2*
         banners | level=error                       | Their values are neither JSON objects nor in a known format.
         longs   | key=42                            | base64:AAAAAAAAACo=
         longs   | key=-2                            | base64://////////4=

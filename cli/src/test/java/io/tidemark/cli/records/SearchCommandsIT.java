@@ -189,6 +189,84 @@ class SearchCommandsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        stats lines --where=status=5xx                    | is a number in recent records, such as 502. Write status=5*
+        stats lines --where=time>=2026-05-20              | use --from and --to
+        stats shop --where=level=error --parse=lambda     | --parse does not apply to values that are JSON
+        read shop --fields=level --parse=lambda           | --parse does not apply to values that are JSON
+        """)
+    void conditionThatCannotMatchGetsItsReason(String line, String hint) {
+        assertThat(run(line.split(" ", -1)).err()).contains(hint).doesNotContain("A sum");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stats lines --where=lambda.status=timeout",
+                "stats lines --where=lambda.type=REPORT",
+                "stats shop --where=user.address=Oslo",
+                "read lines --fields=lambda.status --offset=2",
+                "stats lines --where=nothing=1 --parse=logfmt"
+            })
+    void missingFieldGetsNoMisleadingAdvice(String line) {
+        assertThat(run(line.split(" ", -1)).err())
+                .contains("has the field")
+                .doesNotContain("Did you mean", "does not apply");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        oldcase  | {"level":"%s"}
+        oldlines | 2026-05-20T10:00:00Z {"level":"%s"}
+        """)
+    void otherCaseOfAnOldRecordGetsAHintAlthoughOthersMatch(String topic, String form, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.write(
+                directory.resolve("a.log"),
+                IntStream.range(0, 300)
+                        .mapToObj(i -> form.formatted(i == 0 ? "ERROR" : "error"))
+                        .toList());
+        assertThat(run("load", topic, file.toString(), "--time=now").status()).isZero();
+
+        for (String command : List.of("read", "histogram", "stats")) {
+            assertThat(run(command, topic, "--where=level=error").err())
+                    .contains("level=error does not find \"ERROR\". --where-ignore-case finds it too.");
+        }
+        assertThat(run("stats", topic, "--where=level=error or level=ERROR").err())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "stats"})
+    void countWithSeveralCausesIsNotBlamedOnTheFormats(String command) {
+        String topic = "causes" + command;
+        run("topics", "create", topic);
+        Stream.of("ms=5µs", "ms=7µs", "took 5 ms").forEach(line -> run("write", topic, line));
+
+        assertThat(run(command, topic, "--where=ms>1").err())
+                .contains("3 records", "could not be parsed or compared. At least one", "took 5 ms");
+    }
+
+    @Test
+    void csvHasNothingForNullAndQuotesForAnEmptyString() {
+        run("topics", "create", "nulls", "--partitions=1");
+        Stream.of("{\"a\":null}", "{\"a\":\"\"}", "{\"a\":\"null\"}", "{\"n\":1}")
+                .forEach(value -> run("write", "nulls", value));
+        post("topics/nulls/records", "{'key':{'type':'STRING','data':''}}");
+
+        assertThat(run("read", "nulls", "--fields=a", "--format=csv").out().lines())
+                .map(row -> row.split(",", 4)[3])
+                .containsExactly("a", "", "\"\"", "null", "", "");
+        assertThat(run("read", "nulls", "--format=csv").out())
+                .contains(",0,0,,")
+                .endsWith(",0,4,\"\",\n");
+        assertThat(run("stats", "nulls", "--group-by=a", "--count", "--last=a", "--sum=n", "--format=csv")
+                        .out()
+                        .lines())
+                .containsExactly("a,count,last_a,sum_n", "\"\",1,\"\",", "null,1,null,", ",3,,1");
+    }
+
     @Test
     void quotedAddressAlsoMatchesWithLeadingZeros() {
         post("topics", "{'topic_name':'hosts'}");

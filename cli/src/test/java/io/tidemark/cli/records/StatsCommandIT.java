@@ -56,13 +56,13 @@ class StatsCommandIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         -p 0,1,2                                    | count;6
-        --where t>100 --sum t --count               | sum_t,count;"",0
-        --group-by d --max t --count --avg t        | d,max_t,count,avg_t;9,1,1,1;10,1,3,0.43333333333333333;'=a,7,1,7;"",-4,1,-4
+        --where t>100 --sum t --count               | sum_t,count;,0
+        --group-by d --max t --count --avg t        | d,max_t,count,avg_t;9,1,1,1;10,1,3,0.43333333333333333;'=a,7,1,7;,-4,1,-4
         --group-by d --sum t --top 2                | d,sum_t;'=a,7;10,1.3
         --group-by d --last t --top 1 --where t<5   | d,last_t;9,1
         --by hour --to 2026-10-25T02:00Z --min t    | time,min_t;2026-10-25T02:00:00+02:00,0.1;2026-10-25T02:00:00+01:00,-4
         --by month --grep A -i                      | time,count;2026-10,1
-        --group-by d --min t --top 2                | d,min_t;"",-4;10,0.1
+        --group-by d --min t --top 2                | d,min_t;,-4;10,0.1
         --group-by t --last d --top 5               | t,last_d;0.1,10;0.2,10;1,10;-4,;7,'=a
         --percentile 50,p99.9:t --distinct d        | p50(t),p99.9(t),distinct_d;0.2,7,3
         --percentile 0:t,d --percentile 0.0,100:t   | p0(t),p0(d),p100(t);-4,9,7
@@ -72,7 +72,7 @@ class StatsCommandIT {
         --by 1500ms --where t=0.1                   | time,count;2026-10-25T02:00:00.000+02:00,1
         --by 2hours --where t=7                     | time,count;2026-10-25T02:00:00+01:00,1
         --by 1d                                     | time,count;2026-10-25,6
-        --group-by count --count -p 0               | value.count,count;"",2
+        --group-by count --count -p 0               | value.count,count;,2
         """)
     void questionGivesItsRows(String options, String rows) {
         CommandResult result = stats("readings --format=csv --zone=Europe/Oslo " + options);

@@ -30,8 +30,8 @@ final class Warnings {
         }
         JsonNode example = uncompared.path("example");
         if (example.path("expected").asText().equals("fields")) {
-            String search =
-                    "In " + start.topic() + ", the read leaves out records that might match, but could not be parsed";
+            String search = "In " + start.topic() + ", the read leaves out records that might match,"
+                    + " but could not be parsed or compared";
             once(
                     search,
                     search + ": " + uncompared.path("count") + " so far, such as " + example.path("value")

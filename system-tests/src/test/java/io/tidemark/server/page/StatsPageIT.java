@@ -288,6 +288,22 @@ class StatsPageIT extends PageWithLogins {
 
     @Test
     @Nightly
+    void exportTellsAnEmptyNameFromAMissingOne(@TempDir Path downloads) throws IOException {
+        writeValues(3, n -> n == 0 ? "{'city':''}" : "{'city':null}");
+        open(ADMIN, "topics/" + topic + "?stats=count&group_by=city");
+        user.sees(STATUS, "3 committed records in 2 groups.");
+        browser.saveDownloadsIn(downloads);
+
+        user.click("Export these rows as CSV");
+
+        Path file = ConditionWaiter.until(
+                () -> downloads.resolve(topic + "-stats.csv"),
+                saved -> saved.toFile().length() > 0);
+        assertThat(Files.readAllLines(file)).containsExactly("city,Records", ",2", "\"\",1");
+    }
+
+    @Test
+    @Nightly
     void missingFieldsAreNamedAndASumOverANamedArrayIsRefused() throws IOException {
         writeValues(3, n -> n == 0 ? "{'qty':1}" : "{'items':[{'sku':'tea','price':3},{'sku':'pot','price':50}]}");
         open(ADMIN, "topics/" + topic + "?stats=sum&of=Qty");

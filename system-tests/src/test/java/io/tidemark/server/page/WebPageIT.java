@@ -302,6 +302,7 @@ class WebPageIT {
                 "cells",
                 "{timestamp: '2026-05-02T13:00:00Z', partition_id: 5, key: {type: 'STRING', data: '@me'},"
                         + " value: {type: 'STRING', data: '=1+1,\"é\"\\n'}}");
+        write("cells", "{timestamp: '2026-05-02T14:00:00Z', partition_id: 5, value: {type: 'STRING', data: ''}}");
         open("/#/topics/cells?from=2026-05-02T00:00:00Z&to=2026-05-03T00:00:00Z");
 
         export("csv", downloads);
@@ -312,10 +313,11 @@ class WebPageIT {
                     2026-05-02 12:00:00.000+00:00,0,1,,tea
                     2026-05-02 13:00:00.000+00:00,5,0,'@me,"'=1+1,""é""
                     "
+                    2026-05-02 14:00:00.000+00:00,5,1,,""
                     """);
         assertThat(Files.readAllLines(downloaded(downloads, "cells.jsonl")))
                 .map(line -> StrictJsonMapper.read(line).at("/value/data").textValue())
-                .containsExactly("tea", "=1+1,\"é\"\n");
+                .containsExactly("tea", "=1+1,\"é\"\n", "");
     }
 
     @Test

@@ -114,8 +114,11 @@ public final class StatsRead {
         JsonNode example = uncompared.example();
         String records = uncompared.count() + (uncompared.count() == 1 ? " record has" : " records have");
         if (uncompared.hasUnparsed()) {
-            caller.warn(records + " a text that might count, but that no format of parse fits, such as "
-                    + example.path("value") + ".");
+            caller.warn(records + " a value that could not be parsed or compared. At least one is a text that might"
+                    + " count, but that no format of parse fits, such as " + example.path("value") + ".");
+        } else if (example.path("expected").asText().equals("time")) {
+            caller.warn(records + " a value that could not be compared, such as " + example.path("value") + " in "
+                    + example.path("field").asText() + ".");
         } else if (uncompared.count() > 0) {
             caller.warn(records
                     + " a value that could not be added or compared, such as " + example.path("value") + " in "

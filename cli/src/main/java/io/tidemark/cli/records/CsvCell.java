@@ -1,0 +1,34 @@
+package io.tidemark.cli.records;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.regex.Pattern;
+import org.apache.commons.csv.CSVFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one cell of CSV output. The web UI's csv.js has the same rules. */
+final class CsvCell {
+    /** Spreadsheets run a cell that begins like this, unless it is a plain number. */
+    private static final Pattern FORMULA =
+            Pattern.compile("(?![+-]?[.,]?\\d[\\d.,]*([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
+
+    private CsvCell() {}
+
+    /** As in PostgreSQL, null is nothing at all, and an empty string is a pair of quotes. */
+    static void append(StringBuilder row, @Nullable String text) {
+        if (text == null) {
+            return;
+        }
+        try {
+            // Commons CSV quotes an empty string only as the first cell of a record, and adds no comma before that.
+            CSVFormat.RFC4180.print(withoutFormula(text), row, /* newRecord= */ true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static String withoutFormula(String text) {
+        boolean isPlain = text.isEmpty() || Character.isLetterOrDigit(text.charAt(0));
+        return !isPlain && FORMULA.matcher(text).lookingAt() ? "'" + text : text;
+    }
+}
