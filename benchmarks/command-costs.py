@@ -136,9 +136,19 @@ def require_same_output() -> None:
     assert filecmp.cmp(DIRECTORY / "output", DIRECTORY / "other", shallow=False), "the outputs differ"
 
 
-def beside_release(row: str, server: Server, *words: str) -> None:
+def require_same_cells() -> None:
+    """Release 0.12.0 writes an empty string without quotes, so its CSV has other bytes."""
+    with (
+        (DIRECTORY / "output").open(encoding="utf-8", newline="") as output,
+        (DIRECTORY / "other").open(encoding="utf-8", newline="") as other,
+    ):
+        rows = zip(csv.reader(output), csv.reader(other), strict=True)
+        assert all(one == two for one, two in rows), "the outputs differ"
+
+
+def beside_release(row: str, server: Server, *words: str, check: Callable[[], None] = require_same_output) -> None:
     compare(row, partial(server.run, *words), partial(server.run, *words, command=RELEASE, output="other"))
-    require_same_output()
+    check()
 
 
 def row_csv() -> None:
@@ -146,7 +156,8 @@ def row_csv() -> None:
         topic = server.filled(file_of("jsonl"), 6, merged=True)
         words = ["read", topic, "--format=csv", "--fields", FIELDS, "--zone=UTC"]
         sql = f"COPY (SELECT time, {FIELDS} FROM '{file_of('jsonl')}') TO '{DIRECTORY}/duck.csv'"
-        beside_release("`read --format csv` of six fields, beside the last release", server, *words)
+        row = "`read --format csv` of six fields, beside the last release"
+        beside_release(row, server, *words, check=require_same_cells)
         compare("the same beside DuckDB", partial(server.run, *words), partial(in_duckdb, sql))
 
 
