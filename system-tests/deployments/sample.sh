@@ -4,6 +4,7 @@
 #
 # readme.sh has applied the example, and passes its folder. The emulator has no HTTP API, so the CLI calls a server.
 set -euo pipefail
+# shellcheck disable=SC2034 # guide-tools.sh reads the variable stack.
 stack=$1 directory=$(mktemp -d)
 # shellcheck source=/dev/null
 . system-tests/deployments/guide-tools.sh
