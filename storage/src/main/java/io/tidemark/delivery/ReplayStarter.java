@@ -57,8 +57,8 @@ record ReplayStarter(
         if (running.flatMap(Subscription::replay)
                 .filter(replay -> !replay.selection().equals(wanted))
                 .isPresent()) {
-            return refused("A replay of different records is still running."
-                    + " Wait for it to finish, or delete the subscription "
+            return refused("A replay of different records has not finished."
+                    + " Wait for it, or delete the subscription "
                     + running.get().name() + ".");
         }
         // Each replayed record carries this mark in a header, and a handler may ignore a mark that is not higher than

@@ -175,7 +175,7 @@ final class ReplayTest {
         assertThat(subscriptions
                         .replay(TOPIC, NAME, new Replay.Selection(0, 200, ""), /* restarts= */ false)
                         .toString())
-                .contains("is still running");
+                .contains("has not finished");
         env.deliver();
         replay();
         env.deliver();

@@ -226,7 +226,7 @@ class DeliveryPageIT extends PageWithLogins {
         subscribe();
         open(userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.ALTER), view);
         user.click("Replay");
-        user.sees("dialog", "is still running");
+        user.sees("dialog", "has not ended");
 
         user.fill("From", DAY + " 09:00");
 
