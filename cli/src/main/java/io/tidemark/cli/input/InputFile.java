@@ -217,6 +217,11 @@ public final class InputFile {
         return firstPass.parser() instanceof LogParser log && log.hasObjects();
     }
 
+    /** Returns whether {@link InputOptions#withOtherLayout} may give other records. */
+    public boolean hasAmbiguousLayout() {
+        return firstPass.parser() instanceof LogParser log && log.hasAmbiguousLayout();
+    }
+
     /** Returns whether aborted records, or the headers or byte order marks of joined files, are left out. */
     public boolean isFiltered() {
         return firstPass.badRows().aborted() > 0 || firstPass.badRows().isJoined;

@@ -128,6 +128,12 @@ public final class InputOptions implements Cloneable {
 
     boolean isFollowed;
 
+    /**
+     * Whether a log that begins with the entry of a JSON logger has the layout of that entry, whatever follows. Otherwise
+     * the majority of its first lines decides, as up to release 0.12.0, and that can change while the log grows.
+     */
+    boolean trustsFirstEntry;
+
     /** Whether a followed file will get no more lines, so that no record must wait for them. */
     boolean hasEnded;
 
@@ -183,6 +189,14 @@ public final class InputOptions implements Cloneable {
     public InputOptions followed() {
         InputOptions copy = copy();
         copy.isFollowed = true;
+        copy.trustsFirstEntry = true;
+        return copy;
+    }
+
+    /** Returns the options with the other rule for the layout of a log that begins with a JSON entry. */
+    public InputOptions withOtherLayout() {
+        InputOptions copy = copy();
+        copy.trustsFirstEntry = !trustsFirstEntry;
         return copy;
     }
 

@@ -57,9 +57,11 @@ final class LogLayout {
     private final LinePlaces places;
     private final boolean hashMarksHeader;
     private final List<String> timedLines;
+    private final boolean trustsFirstEntry;
 
     /** The last argument is false if the file may be a table. */
     LogLayout(String beginning, InputOptions options, TimeSpellings spellings, boolean isLog) {
+        this.trustsFirstEntry = options.trustsFirstEntry;
         this.lines = beginning
                 .lines()
                 .map(line -> LinePlaces.visible(line, options))
@@ -182,6 +184,21 @@ final class LogLayout {
 
     /** Returns the first time that has the place and spelling of the file. A time in a banner does not. */
     Optional<Found> typicalTime() {
+        return trustsFirstEntry && beginsWithJsonEntry() ? places.find(timedLines.getFirst()) : likeliestTime();
+    }
+
+    /** Returns whether {@link InputOptions#trustsFirstEntry} matters. */
+    boolean isAmbiguous() {
+        return beginsWithJsonEntry() && likeliestTime().orElseThrow().place() != Place.JSON;
+    }
+
+    private boolean beginsWithJsonEntry() {
+        return !timedLines.isEmpty()
+                && style(timedLines.getFirst()).place() == Place.JSON
+                && RecordStarts.isJsonEntry(timedLines.getFirst());
+    }
+
+    private Optional<Found> likeliestTime() {
         List<Style> styles = timedLines.stream().map(this::style).toList();
         if (styles.isEmpty()) {
             return Optional.empty();

@@ -387,6 +387,10 @@ final class LogParser implements RecordParser {
         return true;
     }
 
+    boolean hasAmbiguousLayout() {
+        return layout.isAmbiguous();
+    }
+
     boolean hasObjects() {
         return hasObjects;
     }

@@ -266,13 +266,18 @@ final class RecordStarts {
                 && switch (found.place()) {
                     case ACCESS_LOG, STATED -> true;
                     case LOGFMT -> Logfmt.isEntry(line);
-                    case JSON -> JSON_ENTRY.matcher(line).find();
+                    case JSON -> isJsonEntry(line);
                     case AFTER_TAGS -> hasMessage;
                     case START -> hasMark || found.time().form() == Form.GLOG;
                     case AFTER_WORD ->
                         hasMark || (hasMessage && PROGRAM.matcher(line).lookingAt());
                     case AFTER_LABEL, AFTER_SERVICE, OTHER_JSON_FIELD -> false;
                 };
+    }
+
+    /** Returns whether a JSON object has a field that logging libraries write. */
+    static boolean isJsonEntry(String line) {
+        return JSON_ENTRY.matcher(line).find();
     }
 
     private static boolean hasMessage(String line, Found found) {

@@ -43,6 +43,9 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
             long lines = Math.max(1, Comparison.loadedLines(checked, history));
             checked = ifLoadedUpTo(lines, options.keepingStrayQuotes()).orElse(checked);
         }
+        if (checked.content().hasAmbiguousLayout()) {
+            checked = furtherLoaded(checked, checked.content().options().withOtherLayout());
+        }
         InputOptions read = checked.content().options();
         boolean hasQuotedCells = checked.content().hasQuotedCellsBetweenTabs()
                 || checked.content().hasStrayQuote();
