@@ -813,11 +813,12 @@ paths:
         value, not as a tombstone.
 
         With `Content-Type: application/x-ndjson`, each non-blank line becomes one record, without its line ending; see
-        `docs/logs.md`. Any other content type is ignored, so a JSON array is stored as one value. A request can have up
-        to 100,000 lines, and up to 4,500,000 bytes after decompression. All lines go to one partition, in order. If one
-        line is invalid, the whole request is rejected. If the total size of the lines exceeds `max.message.bytes`, they
-        are split into several batches, except that a request with an idempotency key or a producer ID gets status 413
-        instead.
+        `docs/logs.md`, which also lists the other names of this type, such as `application/jsonl`. Any other content
+        type is ignored, so a JSON array is stored as one value, with a `warning` if `time_field` is set.
+        A request can have up to 100,000 lines, and up to 4,500,000 bytes after decompression. All lines go to one
+        partition, in order. If one line is invalid, the whole request is rejected. If the total size of the lines
+        exceeds `max.message.bytes`, they are split into several batches, except that a request with an idempotency key
+        or a producer ID gets status 413 instead.
 
         Status 413 means that the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. Status 422 means
         that the topic's validation rules reject it, or that its idempotency key was already used for a record with

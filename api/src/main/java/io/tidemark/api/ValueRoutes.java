@@ -91,6 +91,10 @@ final class ValueRoutes {
             json.put("repeated", true);
         }
         List<String> warnings = warnings(request, stored, ownTimes);
+        if (!hasLines && request.query().formText(TIME_FIELD).isPresent() && TimeField.isBatch(request.body())) {
+            warnings.addFirst("The body has several JSON values, or an array, and is stored as one record. For one"
+                    + " record per entry, send JSON lines with the content type " + MediaType.JSON_LINES.value() + ".");
+        }
         if (!warnings.isEmpty()) {
             json.put("warning", String.join(" ", warnings));
         }

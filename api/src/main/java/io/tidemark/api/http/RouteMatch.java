@@ -45,6 +45,13 @@ public sealed interface RouteMatch {
                     .toList();
             return of(lenient, method, segments.subList(0, last));
         }
+        String path = "/" + String.join("/", segments);
+        if (path.endsWith("/v1/logs") || path.endsWith("/otlp")) {
+            return new Missing(
+                    new HttpError(
+                            HttpError.NOTHING_AT_PATH.errorCode(),
+                            "There is nothing at this path. Send OTLP logs to /v3/clusters/CLUSTER/topics/TOPIC/otlp/v1/logs."));
+        }
         return new Missing(HttpError.NOTHING_AT_PATH);
     }
 

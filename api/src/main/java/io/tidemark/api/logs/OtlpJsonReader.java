@@ -27,6 +27,9 @@ final class OtlpJsonReader implements OtlpReader {
 
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,20}");
     private static final Pattern DECIMAL = Pattern.compile("-?\\d{1,400}(\\.\\d{1,400})?([eE][+-]?\\d{1,3})?");
+    /** JavaScript leaves half of a pair when it cuts a string. UTF-8 cannot encode that. */
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+
     private static final Pattern HEX = Pattern.compile("\\p{XDigit}*");
 
     private final JsonParser parser;
@@ -87,7 +90,7 @@ final class OtlpJsonReader implements OtlpReader {
         }
         String text = parser.getText();
         return switch (field.type) {
-            case STRING, BYTES -> NODES.textNode(text);
+            case STRING, BYTES -> NODES.textNode(LONE_SURROGATE.matcher(text).replaceAll("\uFFFD"));
             case ID -> NODES.textNode(HEX.matcher(text).matches() ? text.toLowerCase(Locale.ROOT) : text);
             case BOOL ->
                 parser.currentToken().isBoolean() ? NODES.booleanNode(parser.getBooleanValue()) : NODES.textNode(text);

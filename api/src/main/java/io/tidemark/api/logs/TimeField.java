@@ -38,6 +38,19 @@ public final class TimeField {
         }
     }
 
+    /** Returns whether the body is a JSON array, or has more after its first JSON value, as JSON lines do. */
+    public static boolean isBatch(Bytes body) {
+        try (JsonParser parser = PARSERS.createParser(body.utf8())) {
+            if (parser.nextToken() == JsonToken.START_ARRAY) {
+                return true;
+            }
+            parser.skipChildren();
+            return parser.nextToken() != null;
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
     /** Looks into the value at the parser's current token. If the field is not there, the value is consumed. */
     private static Optional<String> find(JsonParser parser, String path) throws IOException {
         if (!parser.hasToken(JsonToken.START_OBJECT)) {

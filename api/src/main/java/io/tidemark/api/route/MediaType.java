@@ -1,5 +1,7 @@
 package io.tidemark.api.route;
 
+import java.util.List;
+
 /** The media types that requests and responses can have. */
 public enum MediaType {
     JSON("application/json"),
@@ -7,8 +9,15 @@ public enum MediaType {
     REGISTRY_JSON("application/vnd.schemaregistry.v1+json"),
     /** One or more Kafka record batches (version 2), one after the other; or a binary page of a time range. */
     OCTETS("application/octet-stream"),
-    /** JSON values on lines of their own. */
-    JSON_LINES("application/x-ndjson"),
+    /** JSON values on lines of their own. The format has no registered type, so senders use several. */
+    JSON_LINES(
+            "application/x-ndjson",
+            "application/ndjson",
+            "application/jsonl",
+            "application/x-jsonl",
+            "application/jsonlines",
+            "application/x-jsonlines",
+            "application/json-lines"),
     /** The binary encoding of OTLP. */
     PROTOBUF("application/x-protobuf"),
     /** The text of a Protobuf schema. */
@@ -20,8 +29,12 @@ public enum MediaType {
 
     private final String value;
 
-    MediaType(String value) {
+    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
+    private final List<String> otherNames;
+
+    MediaType(String value, String... otherNames) {
         this.value = value;
+        this.otherNames = List.of(otherNames);
     }
 
     /** Returns the media type for the Content-Type header, such as {@code application/json}. */
@@ -36,6 +49,7 @@ public enum MediaType {
 
     /** Returns whether a Content-Type header names this type, whatever its letter case and its parameters. */
     public boolean isNamedBy(String contentType) {
-        return contentType.split(";", 2)[0].strip().equalsIgnoreCase(value);
+        String name = contentType.split(";", 2)[0].strip();
+        return name.equalsIgnoreCase(value) || otherNames.stream().anyMatch(name::equalsIgnoreCase);
     }
 }

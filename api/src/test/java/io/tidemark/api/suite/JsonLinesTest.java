@@ -43,6 +43,33 @@ abstract class JsonLinesTest {
                 .containsOnly("web-1");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "application/ndjson",
+        "application/jsonl",
+        "application/x-jsonl",
+        "application/jsonlines",
+        "application/x-jsonlines",
+        "application/json-lines"
+    })
+    void otherNameOfTheTypeAlsoMeansLines(String type) {
+        api.send("POST", VALUES, Map.of("content-type", type), "{}\n[]\n");
+
+        assertThat(logs.values()).containsExactly("{}", "[]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'[{\"t\":1777633200},{\"t\":1777633201}]'", "'{\"t\":1777633200}\n{\"t\":1777633201}'"})
+    void batchThatIsStoredAsOneValueGetsAWarningWithATimeField(String batch) {
+        Map<String, String> json = Map.of("content-type", "application/json");
+
+        HttpAnswer answer = api.send("POST", VALUES + "?time_field=t", json, batch);
+
+        assertThat(answer.json().path("warning").asText()).contains("stored as one record", TYPE);
+        assertThat(api.send("POST", VALUES, json, batch).json().has("warning")).isFalse();
+        assertThat(logs.values()).containsExactly(batch, batch);
+    }
+
     @Test
     void bodyWithoutLinesStoresNothingAndNeedsItsTopic() {
         assertThat(send("", "\n").json().path("record_count").asText()).isEqualTo("0");

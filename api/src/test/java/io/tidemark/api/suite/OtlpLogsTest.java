@@ -63,6 +63,23 @@ abstract class OtlpLogsTest {
 
     private final LogTopic logs = new LogTopic(api);
 
+    @ParameterizedTest
+    @CsvSource({"/v1/logs", LogTopic.PATH + "/otlp", LogTopic.PATH + "/v1/logs"})
+    void wrongPathOfAnExporterGetsTheRightOne(String path) {
+        HttpAnswer answer = api.send("POST", path, Map.of("content-type", "application/json"), "{}");
+
+        assertThat(answer.status()).isEqualTo(404);
+        assertThat(answer.json().path("message").asText()).contains("/topics/TOPIC/otlp/v1/logs");
+    }
+
+    @Test
+    void halfOfASurrogatePairInJsonIsReplaced() {
+        sendJson(quoted(
+                "{'resourceLogs':[{'scopeLogs':[{'logRecords':[{'body':{'stringValue':'😀 cut \\ud83d'}}]}]}]}"));
+
+        assertThat(logs.values()).singleElement().asString().contains("😀 cut \uFFFD");
+    }
+
     @Test
     void logInJsonBecomesOneRecordWithItsOwnTime() {
         HttpAnswer answer = sendJson(FULL_JSON);
@@ -110,7 +127,8 @@ abstract class OtlpLogsTest {
 
         JsonNode page = read(
                 "stats",
-                quoted("{'group_by':['resource.service.name'],'results':[{'sum':'attributes.http.response.status_code'}]}"));
+                quoted(
+                        "{'group_by':['resource.service.name'],'results':[{'sum':'attributes.http.response.status_code'}]}"));
 
         assertThat(page.path("rows")).singleElement().asString().contains("checkout", "1000");
     }
