@@ -49,7 +49,7 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
   };
 
   const rules = areMet ? [hiddenField, otherField, keptUnread, thousands, statusClass]
-    : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, statusClass, textField, numberKey];
+    : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, statusClass, numberField, textField, numberKey];
   const hints = new Set(mayHideName ? fieldsAsText(view.search, conditions, fields) : []);
   for (const condition of records.length ? doubtful : []) {
     for (const rule of areMet && condition.operator === '=' ? [otherCase, otherField] : rules) {
@@ -118,6 +118,14 @@ function thousands({ path, value }, { fields, range }) {
   const withPoint = textsAt(path, fields).filter((text) => /^-?\d*\.\d+$/.test(text));
   return !range.decimal_mark && isNumber(value) && withPoint.length && withPoint.every((text) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(text))
     && `In ${nameOf(path)}, the point of "${withPoint[0]}" counts as the decimal mark. If it separates thousands, choose the decimal mark "comma".`;
+}
+
+/** The levels of pino and bunyan are numbers, so `level=error` finds nothing. */
+function numberField(condition, { fields }) {
+  const values = fields.get(condition.path) ?? [];
+  return !isKey(condition) && equalsText(condition) && /^\p{L}+$/u.test(textOf(condition.value))
+    && values.length > 0 && values.every((each) => typeof each === 'number')
+    && `The field ${nameOf(condition.path)} is a number in recent records, such as ${values[0]}.`;
 }
 
 async function missingField({ path }, { records, fields, finds }) {

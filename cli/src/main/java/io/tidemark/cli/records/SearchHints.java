@@ -147,7 +147,21 @@ final class SearchHints {
         return hiddenField(condition.path(), condition.with(condition.operator(), condition.typed()))
                 .or(() -> otherCase.inSample(condition))
                 .or(() -> otherField(condition))
-                .or(() -> new MisreadValues(newest, conditions).hintFor(condition));
+                .or(() -> new MisreadValues(newest, conditions).hintFor(condition))
+                .or(() -> numberField(condition));
+    }
+
+    /** The levels of pino and bunyan are numbers, so {@code level=error} finds nothing. */
+    private Optional<String> numberField(Condition condition) {
+        if (condition.isKey() || !condition.equalsText() || !condition.text().matches("\\pL+")) {
+            return Optional.empty();
+        }
+        List<JsonNode> values = newest.sample().valuesAt(Condition.fullPath(condition.path()));
+        if (values.isEmpty() || !values.stream().allMatch(JsonNode::isNumber)) {
+            return Optional.empty();
+        }
+        return Optional.of("The field " + Condition.nameOf(Condition.fullPath(condition.path()))
+                + " is a number in recent records, such as " + values.getFirst() + ".");
     }
 
     private Optional<String> hiddenField(String part, String typed) {
