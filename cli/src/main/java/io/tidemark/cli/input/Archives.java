@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.zip.ZipException;
 
-/** Unpacks gzip and zstd as a stream. */
+/** Unpacks gzip, zstd and zip as a stream. */
 final class Archives {
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -16,7 +16,7 @@ final class Archives {
 
     /** Takes the first four bytes of a file. pzstd begins with a frame without data, which has its own signature. */
     static boolean isPacked(byte[] first) {
-        return HexFormat.of().formatHex(first).matches("1f8b.*|28b52ffd|5.2a4d18");
+        return HexFormat.of().formatHex(first).matches("1f8b.*|28b52ffd|5.2a4d18|504b0304");
     }
 
     /** Returns the content of a file with these first bytes, in a stream that supports marks if that of the file does. */
@@ -24,7 +24,11 @@ final class Archives {
         if (!isPacked(first)) {
             return file;
         }
-        InputStream content = first[0] == 0x1f ? new GzipMembers(file) : new ZstdFrames(file);
+        InputStream content = switch (first[1]) {
+            case (byte) 0x8b -> new GzipMembers(file);
+            case 'K' -> new ZipContent(file);
+            default -> new ZstdFrames(file);
+        };
         return new BufferedInputStream(content, BUFFER_BYTES);
     }
 

@@ -2,12 +2,15 @@ package io.tidemark.cli.input;
 
 import io.tidemark.cli.input.InputException.BadRow;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,7 +21,12 @@ final class BadRows {
     private static final int MAX_EXPLAINED = 10;
     private static final int MAX_NAMED = 1_000;
 
+    /** What differs between two warnings about the same problem: numbers, and quotations from the line. */
+    private static final Pattern LINE_SPECIFICS = Pattern.compile("\\d+|\".*\"");
+
     private final boolean skips;
+    private final boolean isLog;
+    private final Set<String> kindsOfDoubts = new HashSet<>();
     private final boolean keepsMarks;
     private final List<BadRow> explained = new ArrayList<>();
 
@@ -44,6 +52,7 @@ final class BadRows {
     BadRows(InputOptions options) {
         this.keepsMarks = options.loadedUnfiltered > 0;
         this.skips = options.leavesOutBadRows();
+        this.isLog = options.isSettledLog();
         this.isSettled = options.decision.isPresent();
     }
 
@@ -135,18 +144,31 @@ final class BadRows {
         }
     }
 
-    /** Throws unless the format is settled. Anybody who can write to a log can cause doubts, so not all are named. */
+    /** Throws unless the format is settled. Anybody who can write to a log can cause doubts, so each kind is named once. */
     void doubt(InputException doubt) {
         if (!isSettled && !isReadingText) {
             throw doubt;
         }
-        String warning =
-                doubt.getMessage() + (isSettled ? " The feed goes on as it began." : " The line is stored as text.");
-        firstDoubt = doubts++ == 0 ? warning : firstDoubt;
-        long unreported = doubts - knownDoubts;
-        if (unreported > 0 && (unreported <= MAX_EXPLAINED || doubts % MAX_NAMED == 0)) {
+        String warning = doubt.getMessage() + " " + outcomeOfDoubt();
+        if (doubts == 0) {
+            firstDoubt = warning;
+        }
+        doubts++;
+        String kind = LINE_SPECIFICS.matcher(warning).replaceAll("");
+        boolean isNewKind = kindsOfDoubts.size() < MAX_EXPLAINED && !kindsOfDoubts.contains(kind);
+        if (isNewKind) {
+            kindsOfDoubts.add(kind);
+        }
+        if (doubts > knownDoubts && (isNewKind || doubts % MAX_NAMED == 0)) {
             newRows.accept(warning + " Such lines so far: " + doubts + ".");
         }
+    }
+
+    private String outcomeOfDoubt() {
+        if (!isSettled) {
+            return "The line is stored as text.";
+        }
+        return isLog && !skips ? "The line is stored anyway." : "The load continues.";
     }
 
     /** Throws if the text has bytes that its encoding does not allow. A strict pass never gets this far with them. */
@@ -180,7 +202,7 @@ final class BadRows {
                             ", ", "  also lines ", unnamed > 0 ? ", and " + unnamed + " more" : "")));
         }
         if (doubts > 0) {
-            report.add(firstDoubt + " Such lines: " + doubts + ".");
+            report.add(firstDoubt + " Such lines in total: " + doubts + ".");
         }
         return report;
     }

@@ -200,7 +200,8 @@ final class FileText extends Reader {
     private InputException notText() {
         return new InputException.NotText(
                 line,
-                "this is not " + encoding + " text, gzip or zstd. Unpack or export it, or name its encoding, such as"
+                "this is not " + encoding
+                        + " text, gzip, zstd or zip. Unpack or export it, or name its encoding, such as"
                         + " --encoding windows-1252 or --encoding UTF-16LE.");
     }
 

@@ -40,7 +40,7 @@ final class FormatDetector {
             }
             return hasLines ? InputFormat.JSONL : InputFormat.JSON;
         }
-        String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");
+        String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?|zip))?$", "");
         if (name.matches(".*\\.(?:jsonl|ndjson)") && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine)) {
             return InputFormat.JSONL;
         }

@@ -35,8 +35,16 @@ public class InputException extends RuntimeException {
     public static final class NoTime extends InputException {
         private static final long serialVersionUID = 1L;
 
-        NoTime(long line, String problem) {
+        private final String guesses;
+
+        NoTime(long line, String problem, String guesses) {
             super(line, problem);
+            this.guesses = guesses;
+        }
+
+        @Override
+        String guesses() {
+            return guesses;
         }
     }
 
@@ -137,6 +145,11 @@ public class InputException extends RuntimeException {
 
     Optional<String> example() {
         return Optional.ofNullable(example);
+    }
+
+    /** Returns the advice to give if no option is known to help. It is empty, or ends with a space. */
+    String guesses() {
+        return "";
     }
 
     void advise(String sentences) {

@@ -127,7 +127,7 @@ public final class InputFile {
         try {
             checked = checkInEitherOrder(source);
         } catch (InputException e) {
-            e.example().ifPresent(example -> e.advise(advice(source, example)));
+            e.example().ifPresent(example -> e.advise(advice(source, example, e.guesses())));
             throw e;
         }
         // The first pass has only found out what the times in a repeated hour mean.
@@ -136,12 +136,13 @@ public final class InputFile {
                 : run(source, Pass.of(source, source.options(), checked.reading, false));
     }
 
-    private static String advice(Source source, String example) {
+    private static String advice(Source source, String example, String guesses) {
         TimeSpellings spellings = spellings(source.options(), source.clock());
         List<String> lines = source.format() == InputFormat.LOG
                 ? new LogLayout(source.beginning(), source.options(), spellings, true).lines()
                 : List.of();
-        return TimeAdvice.find(example, lines, spellings, advice -> passesTrial(source, advice));
+        return TimeAdvice.find(example, lines, spellings, advice -> passesTrial(source, advice))
+                .orElseGet(() -> guesses + TimeAdvice.general(example, !lines.isEmpty()));
     }
 
     /** Reads the whole file with the advice. In a log, {@link TrialOfLog} watches the lines. */
@@ -166,6 +167,31 @@ public final class InputFile {
 
     private static TimeSpellings spellings(InputOptions options, Clock clock) {
         return new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
+    }
+
+    /** Returns what {@link #firstLine} would, without a check of the file. */
+    public static String firstLineOf(FileBytes file, InputOptions options) {
+        return firstLineOf(beginning(file, options));
+    }
+
+    private static String firstLineOf(String beginning) {
+        return beginning.stripLeading().lines().findFirst().orElse("");
+    }
+
+    /** Returns the first line that is not blank, which can be a header. */
+    public String firstLine() {
+        return firstLineOf(source.beginning());
+    }
+
+    /** Returns whether the file has text, but its first lines have no times that any option could read. */
+    public static boolean lacksTimes(FileBytes file, InputOptions options, Clock clock) {
+        TimeSpellings spellings = spellings(options, clock);
+        LogLayout layout = new LogLayout(beginning(file, options), options, spellings, true);
+        // An error message can mention a time, or a number that looks like one.
+        long mentions = layout.lines().stream()
+                .filter(line -> TimeAdvice.mayHaveTime(line, spellings))
+                .count();
+        return layout.timedLines().isEmpty() && mentions * 2 < layout.lines().size();
     }
 
     public InputSummary summary() {

@@ -200,6 +200,21 @@ public final class InputOptions implements Cloneable {
         return copy;
     }
 
+    /** Returns whether no option says that the file is a table or a JSON document. */
+    public boolean mayBeLog() {
+        return columns.isEmpty()
+                && records.isEmpty()
+                && List.of(InputFormat.LOG, InputFormat.JSONL).contains(format.orElse(InputFormat.LOG));
+    }
+
+    /** Returns the options for a followed log in which each line is a record with the time of the load. */
+    public InputOptions withArrivalTimes() {
+        InputOptions copy = keeping(new Decision(Optional.empty(), Optional.empty(), false, false, true));
+        copy.format = Optional.of(InputFormat.LOG);
+        copy.time = Optional.of("now");
+        return copy;
+    }
+
     public boolean isFollowed() {
         return isFollowed;
     }

@@ -133,7 +133,9 @@ final class JsonRecordParser implements RecordParser {
         } catch (BadRow e) {
             boolean isInsideText = otherLines.isOpen() && Character.isWhitespace(line.charAt(0));
             // The bad line itself may have shown that the file is an export, which accepts no text.
-            if (acceptsText() && !mustBeJson && (isInsideText || badRows.keepsAsText())) {
+            if (acceptsText()
+                    && !mustBeJson
+                    && (isInsideText || badRows.keepsAsText() || otherLines.isStrayObject(json))) {
                 takeText(number, line, records);
             } else {
                 badRows.add(e);

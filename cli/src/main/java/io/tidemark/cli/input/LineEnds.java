@@ -12,7 +12,7 @@ public final class LineEnds {
 
     private LineEnds() {}
 
-    /** Returns whether the file is packed with gzip or zstd. Nobody appends lines to such a file. */
+    /** Returns whether the file is compressed. Nobody appends lines to such a file. */
     public static boolean isPacked(FileBytes file) {
         return Archives.isPacked(file.readAt(0, FileText.MARK_BYTES));
     }

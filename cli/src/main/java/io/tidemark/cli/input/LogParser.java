@@ -352,10 +352,14 @@ final class LogParser implements RecordParser {
     private InputException noTime() {
         String cause = options.timeRegex.isPresent()
                 ? " does not fit --time-regex, nor do the next lines."
-                : " does not begin with a time, nor do the next lines.";
-        String problem = InputException.quote(firstOfBanner) + cause + " If the lines have no time, give --time now."
-                + " If it is in a field of JSON or logfmt, name that with --time. For a table, give its --format.";
-        return new InputException.NoTime(bannerStart, problem).withExample(firstOfBanner);
+                : " does not begin with a date and time, nor do the next lines.";
+        String ofFields = options.time
+                .map(name -> "No line is JSON or logfmt with the field " + InputException.quote(name) + ".")
+                .orElse("If it is in a field of JSON or logfmt, name that with --time.");
+        String guesses =
+                "If the lines have no time, give --time now. " + ofFields + " For a table, give its --format. ";
+        return new InputException.NoTime(bannerStart, InputException.quote(firstOfBanner) + cause, guesses)
+                .withExample(firstOfBanner);
     }
 
     void finishRecord(Consumer<InputRecord> records) {

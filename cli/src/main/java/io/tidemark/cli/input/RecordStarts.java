@@ -280,6 +280,18 @@ final class RecordStarts {
         return JSON_ENTRY.matcher(line).find();
     }
 
+    /**
+     * Returns whether a service has printed this object between the entries of its logger, so that it counts as text. In
+     * a file of data, an object without a time is a bad row.
+     */
+    static boolean isStrayObject(String line, String recordAbove, InputOptions options, TimeSpellings spellings) {
+        return !options.leavesOutBadRows()
+                && isJsonEntry(recordAbove)
+                && !isJsonEntry(line)
+                && JsonRecordParser.fieldsOf(line).isPresent()
+                && !TimeAdvice.mayHaveTime(line, spellings);
+    }
+
     private static boolean hasMessage(String line, Found found) {
         return MESSAGE.matcher(line).region(found.end(), line.length()).lookingAt();
     }
@@ -346,8 +358,13 @@ final class RecordStarts {
             throw unread(number, line, " has no time in a clear spelling.");
         }
         if (isAmongObjects() && JsonRecordParser.fieldsOf(line).isPresent()) {
-            throw unread(number, line, " has no clear time. If one of its fields is the time, name it with --time.")
-                    .withExample(null);
+            if (isStrayObject(line, recordLine, options, times.spellings())) {
+                return;
+            }
+            String problem = options.time
+                    .map(name -> " has no time in the field " + InputException.quote(name) + ".")
+                    .orElse(" has no clear time. If one of its fields is the time, name it with --time.");
+            throw unread(number, line, problem).withExample(null);
         }
         if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
             throw unread(number, line, " seems to begin with a date, but not in " + expected());

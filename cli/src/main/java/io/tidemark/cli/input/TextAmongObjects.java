@@ -49,6 +49,11 @@ final class TextAmongObjects {
         return isOpen;
     }
 
+    /** Returns whether a JSON line without a time is text all the same. */
+    boolean isStrayObject(String line) {
+        return RecordStarts.isStrayObject(line, objectLine, options, times.spellings());
+    }
+
     /** Notes the JSON line that gives further text its time. Call {@link #finish} first. */
     void continueBelow(String line, InputRecord record) {
         objectLine = line;

@@ -57,12 +57,13 @@ final class TimeAdvice {
     private TimeAdvice() {}
 
     /**
-     * Returns the sentences that say how to read the times.
+     * Returns the sentence that says how to read the times, if some options pass the trial.
      *
      * @param example a time, or a line with one, that was not understood
      * @param lines the first lines of a log; none for other formats
      */
-    static String find(String example, List<String> lines, TimeSpellings spellings, Predicate<Options> passesTrial) {
+    static Optional<String> find(
+            String example, List<String> lines, TimeSpellings spellings, Predicate<Options> passesTrial) {
         Stream<List<Options>> places = lines.isEmpty()
                 ? Stream.empty()
                 : Stream.concat(Stream.of(example), lines.stream().limit(SEARCHED_LINES))
@@ -73,15 +74,17 @@ final class TimeAdvice {
                 .map(orders -> orders.stream().filter(passesTrial).toList())
                 .filter(orders -> !orders.isEmpty())
                 .findFirst()
-                .map(orders -> "To read the times, give " + describe(orders) + ".")
-                .orElse((CLOCK.matcher(example).lookingAt()
-                                ? "If the lines have no date, give --date. Otherwise the"
-                                : "The")
-                        + " format of the times is unknown. "
-                        + (lines.isEmpty()
-                                ? ""
-                                : "Write a --time-regex whose first group is the time: for example, ^\\S+ (\\S+ \\S+) takes the second and third word. ")
-                        + "In a --time-format, dd/MM/yyyy HH:mm:ss stands for 31/12/2024 23:59:00.");
+                .map(orders -> "To read the times, give " + describe(orders) + ".");
+    }
+
+    /** Returns the sentences for times that no known options read. */
+    static String general(String example, boolean isLog) {
+        return (CLOCK.matcher(example).lookingAt() ? "If the lines have no date, give --date. Otherwise the" : "The")
+                + " format of the times is unknown. "
+                + (isLog
+                        ? "Write a --time-regex whose first group is the time: for example, ^\\S+ (\\S+ \\S+) takes the second and third word. "
+                        : "")
+                + "In a --time-format, dd/MM/yyyy HH:mm:ss stands for 31/12/2024 23:59:00.";
     }
 
     /** The options differ only in the order of day, month and year. */
@@ -258,6 +261,15 @@ final class TimeAdvice {
                                         .filter(WrittenTime::hasTimeOfDay)
                                         .isPresent()
                                 || looseTimeAt(line, start).isPresent());
+    }
+
+    /** Returns whether the line has a time, a date or a number like an epoch time, wherever it is. */
+    static boolean mayHaveTime(String line, TimeSpellings spellings) {
+        return hasTime(line, spellings)
+                || EPOCH.matcher(line).find()
+                || wordStarts(line).stream()
+                        .anyMatch(start -> resemblesDate(line, start)
+                                || spellings.at(line, start).isPresent());
     }
 
     private static List<Integer> wordStarts(String line) {

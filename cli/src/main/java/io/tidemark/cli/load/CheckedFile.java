@@ -49,6 +49,11 @@ record CheckedFile(
         return isFollowed() && content.acceptsText();
     }
 
+    /** Returns whether the file is a pipe with hashes of its own, so that it repeats no other pipe. */
+    boolean isUniquePipe() {
+        return source.isPipe() && place().isEmpty() && !hashes.salt().isEmpty();
+    }
+
     InputSummary summary() {
         return content.summary();
     }

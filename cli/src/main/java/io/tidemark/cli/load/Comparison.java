@@ -38,6 +38,11 @@ final class Comparison {
                 || of(file, history, Optional.empty()).beginsLikeALog();
     }
 
+    /** Returns whether the file begins with all records of that load. */
+    static boolean beginsWith(CheckedFile file, LoadHistory.LastLoad load, LoadHistory history) {
+        return of(file, history, Optional.of(load)).beginsWithNamesake;
+    }
+
     /** Returns the other reading of a file if it succeeds, and the notes know more of it than of the usual one. */
     static CheckedFile furtherLoaded(CheckedFile usual, LoadHistory history, Supplier<CheckedFile> otherReading) {
         if (history.isFinished(usual.hashes().all())) {
@@ -207,6 +212,11 @@ final class Comparison {
                                 || newRecords().records() == 0)
                         .isPresent()
                 || candidates.stream().anyMatch(part -> part.sharesBeginningWith(file.hashes()));
+    }
+
+    /** Returns whether the file is neither a continuation nor an older copy of a loaded one. */
+    boolean isNewFile() {
+        return loaded.isEmpty() && longerParts().isEmpty();
     }
 
     /** Returns whether the file is the last one with its path, and more. */

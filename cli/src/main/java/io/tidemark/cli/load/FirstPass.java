@@ -10,6 +10,8 @@ import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
 import io.tidemark.cli.input.Spool;
 import io.tidemark.produce.ProduceLimits;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +53,12 @@ record FirstPass(
 
     FirstPass with(InputOptions other) {
         return new FirstPass(other, schemas, again, history, pace, report, spool, olderFiles);
+    }
+
+    /** Returns a pass that prints nothing, for a file that may have nothing to do with the load. */
+    FirstPass quiet() {
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        return new FirstPass(options, schemas, again, history, pace, new Report(nowhere, nowhere), spool, olderFiles);
     }
 
     /** Returns what a beginning of the file settles, if one can be read. */

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
@@ -29,6 +30,9 @@ final class Follower {
     private static final Duration LOOK_FOR_ROTATED = Duration.ofSeconds(5);
     private static final Duration AFTER_OUTAGE = Duration.ofSeconds(5);
 
+    /** A pipe that still prints no time after so long has no banner, but a log without times. */
+    private static final Duration MAX_BANNER_TIME = Duration.ofMinutes(1);
+
     private final Path path;
 
     private final FirstPass withoutDecision;
@@ -37,6 +41,7 @@ final class Follower {
     private final Pace pace;
     private final Report report;
     private final RotatedFiles rotated;
+    private final PreviousFile previous;
     private final Set<List<Object>> loadedStates = new HashSet<>();
     private Instant lookedAt = Instant.EPOCH;
     private boolean hasReportedContent;
@@ -51,6 +56,12 @@ final class Follower {
     /** False at the first look at a log that the notes do not know. The user can then still choose options. */
     private boolean isRunning;
 
+    /** When a pipe first had text without a time. */
+    private Optional<Instant> untimedSince = Optional.empty();
+
+    /** Not empty for a pipe without times. A service that fails twice in the same way prints the same lines. */
+    private String salt = "";
+
     /** What was last seen of the open file, and since when. */
     private List<Object> state = List.of();
 
@@ -64,7 +75,8 @@ final class Follower {
         this.history = loader.notes().history();
         this.pace = firstPass.pace();
         this.report = firstPass.report();
-        this.rotated = new RotatedFiles(path);
+        this.rotated = new RotatedFiles(path, loader.notes());
+        this.previous = new PreviousFile(path, history, rotated);
     }
 
     /** Returns only at the end of a pipe. Closes the file. */
@@ -81,7 +93,9 @@ final class Follower {
         }
         for (Optional<SourceFile> next = first; ; next = SourceFile.find(path)) {
             if (next.isEmpty()) {
-                attempt(() -> loadRotated(Optional.empty()));
+                if (pace.hasPassed(LOOK_FOR_ROTATED, lookedAt)) {
+                    attempt(() -> catchUp(Optional.empty()));
+                }
                 pace.sleep(POLL);
                 continue;
             }
@@ -129,7 +143,9 @@ final class Follower {
     /** Loads the file, and returns when it must be looked at from its beginning again. */
     private void follow(SourceFile file) {
         List<Object> checkedState = state;
-        loadRotated(Optional.of(file));
+        if (!file.isPipe()) {
+            catchUp(Optional.of(file));
+        }
         Optional<CheckedFile> checked = loadWholeLines(file);
         loader.takeEqualRowsAsNew();
         Optional<Prefix> end = checked.filter(this::growsByLines).flatMap(this::loadedPrefix);
@@ -155,7 +171,13 @@ final class Follower {
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
-            if (!mayPassWithMoreLines(e, file, wasRunning)) {
+            boolean mayPass = mayPassWithMoreLines(e, file, wasRunning);
+            untimedSince = untimedSince.or(() -> Optional.of(pace.now()));
+            if ((!mayPass || pace.hasPassed(MAX_BANNER_TIME, untimedSince.get())) && isPipeWithoutTimes(file)) {
+                useArrivalTimes();
+                return loadWholeLines(file);
+            }
+            if (!mayPass) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");
@@ -183,7 +205,7 @@ final class Follower {
         try {
             CheckedFile checked = pass.apply(firstPass, file);
             settle(checked.content().decision());
-            return checked;
+            return salt.isEmpty() ? checked : checked.withSalt(salt);
         } catch (InputException e) {
             boolean needsOption = !isRunning && (!file.isYoung() || e instanceof InputException.NotText);
             if (isSettled || needsOption) {
@@ -202,6 +224,22 @@ final class Follower {
     private void settle(Decision decision) {
         firstPass = firstPass.with(firstPass.options().keeping(decision));
         isSettled = true;
+    }
+
+    private boolean isPipeWithoutTimes(SourceFile file) {
+        return file.isPipe()
+                && !isSettled
+                && firstPass.options().mayBeLog()
+                && firstPass.schemas().subjects().isEmpty()
+                && InputFile.lacksTimes(file.firstBytes(file.size()), firstPass.options(), pace.clock());
+    }
+
+    /** A refusal would destroy the output, such as the error of a service that fails at its start. */
+    private void useArrivalTimes() {
+        report.warn(path, "the lines have no time, so each is stored with its arrival time, as with --time now.");
+        firstPass = firstPass.with(firstPass.options().withArrivalTimes());
+        isSettled = true;
+        salt = UUID.randomUUID().toString();
     }
 
     private boolean growsByLines(CheckedFile file) {
@@ -242,7 +280,7 @@ final class Follower {
 
     private void loadEnded(SourceFile file) {
         try {
-            load(check(file, FirstPass::checkEnded));
+            load(checkEnded(file));
         } catch (InputException.NoRecords e) {
             // A log that got no line before its rotation is as it should be.
         } catch (InputException.BadRow e) {
@@ -251,6 +289,24 @@ final class Follower {
             }
             warnOnce(e.getMessage() + " The file has no good row.");
         }
+    }
+
+    private CheckedFile checkEnded(SourceFile file) {
+        try {
+            return check(file, FirstPass::checkEnded);
+        } catch (InputException e) {
+            if (!isPipeWithoutTimes(file)) {
+                throw e;
+            }
+            useArrivalTimes();
+            return check(file, FirstPass::checkEnded);
+        }
+    }
+
+    /** Loads what precedes the current file, which may have replaced the last one. */
+    private void catchUp(Optional<SourceFile> current) {
+        previous.locate(current, firstPass);
+        loadRotated(current);
     }
 
     /** Loads the rotated files, which have lines that this run has not seen if it was behind or not running. */
@@ -279,7 +335,7 @@ final class Follower {
             if (opened.isEmpty()) {
                 return false;
             }
-            try (SourceFile file = opened.get()) {
+            try (SourceFile file = opened.get().asFileOf(path)) {
                 // A file that has just changed may be a copy that is not complete.
                 CheckedFile checked = checkRotated(file, isAtRest ? FirstPass::checkEnded : FirstPass::checkWholeLines);
                 load(checked);
@@ -291,7 +347,7 @@ final class Follower {
         } catch (InputException | Loader.UndecidedException e) {
             if (isAtRest && e instanceof InputException && !firstPass.options().leavesOutBadRows()) {
                 throw new CommandFailure(found.path() + ": " + e.getMessage()
-                        + " With --skip-bad, the feed goes on without what it cannot read.");
+                        + " With --skip-bad, the load continues without what it cannot read.");
             }
             if (isAtRest) {
                 report.warn(found.path(), e.getMessage() + " This rotated file is left out.");
@@ -315,11 +371,26 @@ final class Follower {
             report.content(file, List.of());
         }
         loader.notes().readNew();
-        long written = loader.load(file, loader.plan(file));
+        Optional<Comparison> plan = loader.plan(file);
+        if (plan.filter(Comparison::isNewFile).isPresent()) {
+            warnIfPreviousIsMissing(file.source());
+        }
+        long written = loader.load(file, plan);
         lastWarning = "";
         if (isFirst || written > 0) {
             file.summary().badRows().forEach(row -> report.warn(file.source().path(), row.strip()));
             loader.reportWritten(file, true, written);
+        }
+    }
+
+    /** Once a new file has a checkpoint, no later run can tell that something is missing before it. */
+    private void warnIfPreviousIsMissing(SourceFile file) {
+        if (file.path().equals(path) && !file.isPipe() && !previous.locate(Optional.of(file), firstPass)) {
+            report.warn(
+                    path,
+                    "the log was replaced, and its previous file was not found in or below its directory. The last"
+                            + " lines of that file, and files rotated after it, may be missing. If you have those"
+                            + " files, load them without --follow, and with --equal-rows loaded.");
         }
     }
 

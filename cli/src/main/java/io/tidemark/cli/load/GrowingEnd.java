@@ -5,6 +5,7 @@ import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.LineEnds;
 import io.tidemark.cli.input.RecordHashes;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ final class GrowingEnd {
     private Prefix loaded;
     private Optional<InputRecord> open = Optional.empty();
     private boolean isLastHashedOpen;
+    private boolean hasEnded;
     private long collectedBytes;
     private long written;
     private Instant firstCollectedAt = Instant.EPOCH;
@@ -80,9 +82,12 @@ final class GrowingEnd {
         try {
             file.content().follow(this::takeComplete, skippedRows, last -> {
                 writeWhatIsDue(last);
-                if (!awaitMore.getAsBoolean()) {
+                if (hasEnded) {
+                    writeRest();
                     throw new Stop();
                 }
+                // After the end, one more read gets what has arrived during the pause.
+                hasEnded = !awaitMore.getAsBoolean();
             });
             writePart();
         } catch (FileBytes.ChangedException e) {
@@ -146,6 +151,16 @@ final class GrowingEnd {
         if (pace.hasPassed(IDLE, changedAt) && !loader.notes().history().isFinished(loaded.hash())) {
             loader.finish(loaded.hash());
         }
+    }
+
+    /** The caller's next pass over a long pipe can take more time than a process has after a signal. */
+    private void writeRest() {
+        FileBytes all = file.source().firstBytes(file.source().size());
+        // A last line without an end can belong to the open record, and only that pass reads it.
+        if (LineEnds.sizeOfWholeLines(all, file.content().options()) == all.size()) {
+            open.ifPresent(this::takeOpen);
+        }
+        writePart();
     }
 
     private void writePart() {

@@ -57,7 +57,7 @@ public final class LoadCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "a file, which may be packed with gzip or zstd; or - for standard input")
+            description = "a file, which may be packed with gzip, zstd or zip; or - for standard input")
     List<Path> files;
 
     @Mixin
@@ -268,13 +268,20 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    /** Each file has a thread, because its parser waits for the next line. The first failure ends the command. */
     private void follow(ApiClient api, List<SourceFile> opened, FirstPass firstPass) {
-        Report report = firstPass.report();
         List<Optional<SourceFile>> sources = files.stream()
                 .map(path -> Report.about(path, () -> SourceFile.find(path)))
                 .toList();
         sources.forEach(source -> source.ifPresent(opened::add));
+        try (PipeDrain drain = new PipeDrain(opened, firstPass.report())) {
+            follow(api, sources, firstPass, drain);
+        }
+    }
+
+    /** Each file has a thread, because its parser waits for the next line. The first failure ends the command. */
+    private void follow(ApiClient api, List<Optional<SourceFile>> sources, FirstPass firstPass, PipeDrain drain) {
+        Report report = firstPass.report();
+        List<SourceFile> opened = sources.stream().flatMap(Optional::stream).toList();
         TargetTopic topic = TargetTopic.find(api, topicName).orElseGet(() -> {
             requireKnownOrPresent(sources, new LoadHistory());
             return create(api, checkedSoFar(opened, firstPass), report);
@@ -295,6 +302,7 @@ public final class LoadCommand implements Callable<Integer> {
                 running.add(CompletableFuture.supplyAsync(
                         () -> Report.about(path, () -> {
                             follower.run(source);
+                            drain.countStored();
                             return path;
                         }),
                         threads));

@@ -51,6 +51,9 @@ final class LoadHistory {
     /** The field of a checkpoint that says how many lines of its file are read as release 0.12.0 has loaded them. */
     static final String RELEASE_012_LINES = "earlier_lines";
 
+    /** The field of a checkpoint that has the {@link OldFiles#mark mark} of the first line of its file. */
+    static final String FIRST_LINE = "first_line";
+
     /** The parent of the first part of each file. */
     private static final String ROOT = "";
 
@@ -99,13 +102,15 @@ final class LoadHistory {
      * @param times empty for a note of release 0.3.0
      * @param modified empty for a note of release 0.3.0
      * @param decision empty for a note of release 0.4.0 or older
+     * @param firstLine the value of {@link #FIRST_LINE}; empty for a note of release 0.12.0 or older
      */
     record LastLoad(
             Optional<Part> part,
             long fileBytes,
             Optional<TimeSpan> times,
             Optional<Instant> modified,
-            Optional<Decision> decision) {}
+            Optional<Decision> decision,
+            Optional<String> firstLine) {}
 
     private record EncodedFile(int schemaId, String lastPart) {}
 
@@ -130,8 +135,13 @@ final class LoadHistory {
 
     /** Returns the note that the file belongs to its directory. The note of a part says that too. */
     static ObjectNode originNote(CheckedFile file) {
+        return marksNote(Origin.keysOf(file));
+    }
+
+    /** Returns the note after which {@link #hasMark} is true for these keys. */
+    static ObjectNode marksNote(List<String> keys) {
         ObjectNode note = JsonNodeFactory.instance.objectNode();
-        Origin.keysOf(file).stream().map(OldFiles::mark).forEach(note.putArray("origin")::add);
+        keys.stream().map(OldFiles::mark).forEach(note.putArray("origin")::add);
         return note;
     }
 
@@ -321,7 +331,12 @@ final class LoadHistory {
         lastLoads.put(
                 pathOf(note),
                 new LastLoad(
-                        Optional.of(part), note.path("file_bytes").asLong(), times, Optional.of(modified), decision));
+                        Optional.of(part),
+                        note.path("file_bytes").asLong(),
+                        times,
+                        Optional.of(modified),
+                        decision,
+                        Optional.ofNullable(note.get(FIRST_LINE)).map(JsonNode::asText)));
         if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
             finished.add(parent);
@@ -356,7 +371,14 @@ final class LoadHistory {
             outerNotes.put(hash, note);
             wholeFiles.put(hash, Part.Producer.decode(note));
             lastLoads.put(
-                    file, new LastLoad(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty()));
+                    file,
+                    new LastLoad(
+                            Optional.empty(),
+                            0,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty()));
         }
     }
 

@@ -120,6 +120,7 @@ final class Loader {
             requireNoRowsOfSnapshot(file, comparison);
         }
         if (!again
+                && !file.isUniquePipe()
                 && comparison.repeatsNamesake()
                 && !history.offsets().areBefore(comparison.newRecords())
                 && !isOlderCopy(file, comparison)
@@ -220,7 +221,7 @@ final class Loader {
      */
     CheckedFile identify(CheckedFile checked) {
         CheckedFile file = identifyByPlace(identifyAmongDirectories(checked));
-        Path log = RotatedFiles.logOf(file.source().path());
+        Path log = file.source().log();
         boolean isKnownLog = SourceFile.name(log).endsWith(".log") && history.knows(SourceFile.name(log));
         if (file.hashes().first().hasOwnTime()
                 || equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog)
@@ -306,7 +307,7 @@ final class Loader {
 
     /** Returns whether the file is a rotation of a known log that is not beside it, as old/app.log.1 is. */
     private boolean isArchived(CheckedFile file) {
-        Path log = RotatedFiles.logOf(file.source().path());
+        Path log = file.source().log();
         return !log.endsWith(file.name()) && history.knows(SourceFile.name(log)) && !Files.exists(log);
     }
 
@@ -321,8 +322,7 @@ final class Loader {
         partitioning.requireFits(records, topic.partitions());
         topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), pace.now());
         // At the first load of a log, the user can still choose another topic. Later, one old line must not end it.
-        if (file.isFollowedLog()
-                && history.lastLoad(RotatedFiles.logOf(file.source().path())).isPresent()) {
+        if (file.isFollowedLog() && history.lastLoad(file.source().log()).isPresent()) {
             warnIfOld(file, records);
         } else {
             topic.requireRetains(records, pace.now());
@@ -447,6 +447,7 @@ final class Loader {
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
         note.put("path_sha256", SourceFile.pathHash(file.source().path()));
+        note.put(LoadHistory.FIRST_LINE, OldFiles.mark(file.content().firstLine()));
         note.setAll(LoadHistory.originNote(file));
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());

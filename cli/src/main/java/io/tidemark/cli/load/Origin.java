@@ -17,7 +17,7 @@ record Origin(String beginning, String directory) {
         InputRecord first = file.hashes().first();
         return new Origin(
                 (first.hasOwnTime() ? first.record().timestampMs() : -1) + "\n" + first.firstLine(),
-                SourceFile.pathHash(file.source().path().resolveSibling("")));
+                SourceFile.pathHash(file.source().log().resolveSibling("")));
     }
 
     /** Returns the key that says: in this directory, files with this beginning have plain hashes. */

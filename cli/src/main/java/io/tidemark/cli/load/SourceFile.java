@@ -38,13 +38,24 @@ final class SourceFile implements AutoCloseable {
     private static final long YOUNG_FILE_BYTES = 16 << 10;
 
     private final Path path;
+    private final Path log;
     private final FileChannel channel;
     private final Optional<BasicFileAttributes> attributes;
     private final CompletableFuture<Void> copying;
 
     private SourceFile(
             Path path, FileChannel channel, Optional<BasicFileAttributes> attributes, CompletableFuture<Void> copying) {
+        this(path, RotatedFiles.logOf(path), channel, attributes, copying);
+    }
+
+    private SourceFile(
+            Path path,
+            Path log,
+            FileChannel channel,
+            Optional<BasicFileAttributes> attributes,
+            CompletableFuture<Void> copying) {
         this.path = path;
+        this.log = log;
         this.channel = channel;
         this.attributes = attributes;
         this.copying = copying;
@@ -136,6 +147,16 @@ final class SourceFile implements AutoCloseable {
         return name(path);
     }
 
+    /** Returns the absolute path that the file had before its rotation. */
+    Path log() {
+        return log;
+    }
+
+    /** Returns the same open file as a rotated file of this log, whatever its name and its directory are. */
+    SourceFile asFileOf(Path followed) {
+        return new SourceFile(path, RotatedFiles.logOf(followed), channel, attributes, copying);
+    }
+
     boolean isPipe() {
         return attributes.isEmpty();
     }
@@ -165,6 +186,12 @@ final class SourceFile implements AutoCloseable {
     /** Waits for the end of a pipe. */
     void awaitCopy() {
         CommandFailure.await(copying);
+    }
+
+    /** Makes a pipe end with what has arrived. Returns false if it has already ended. */
+    @SuppressWarnings("NullAway") // A future without a result completes with null.
+    boolean endPipe() {
+        return copying.complete(null);
     }
 
     /** Returns whether a pipe has ended, or the path of a file no longer leads to it. */

@@ -19,10 +19,9 @@ final class UndatedFiles {
     private UndatedFiles() {}
 
     static Optional<CheckedFile> lastOfLog(List<CheckedFile> older, SourceFile file) {
-        Path log = RotatedFiles.logOf(file.path());
+        Path log = file.log();
         return older.stream()
-                .filter(other -> other.isUndated()
-                        && RotatedFiles.logOf(other.source().path()).equals(log))
+                .filter(other -> other.isUndated() && other.source().log().equals(log))
                 .reduce((first, second) -> second);
     }
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.common.Bytes;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -39,7 +38,7 @@ final class UndatedLogs {
                 .map(hash -> JsonNodeFactory.instance
                         .objectNode()
                         .put("first_line_sha256", hash)
-                        .put("log_sha256", logOf(file.source().path()))
+                        .put("log_sha256", logOf(file.source()))
                         .put("option", file.startOption().orElseThrow()));
     }
 
@@ -62,7 +61,7 @@ final class UndatedLogs {
 
     /** Returns the last loaded time of the file's log, if it was loaded with this option and the file is not older. */
     Optional<Instant> endOfLog(SourceFile file, String option) {
-        return Optional.ofNullable(ends.get(logOf(file.path())))
+        return Optional.ofNullable(ends.get(logOf(file)))
                 .filter(end -> end.option().equals(option))
                 .filter(end -> !file.isPipe() && !file.modified().isBefore(end.modified()))
                 .map(End::time);
@@ -81,7 +80,7 @@ final class UndatedLogs {
                         Bytes.utf8(time + "\n" + file.hashes().first().firstLine())));
     }
 
-    private static String logOf(Path file) {
-        return RecordHashes.of(Bytes.utf8(RotatedFiles.logOf(file).toString()));
+    private static String logOf(SourceFile file) {
+        return RecordHashes.of(Bytes.utf8(file.log().toString()));
     }
 }

@@ -179,7 +179,7 @@ class InputFileTest {
             a.jsonl | {"t":"2024-03-09"}~{"t":                  | line 2: this is not valid JSON
             a.json  | [{"t":"2024-03-09"},~{"t":"2024-03-09"}   | line 2: this is not valid JSON
             a.json  | {"rows":[{"t":"2024-03-09"}]}             | If the records are in "rows", name it with --records
-            a.log   | starting~stopping                         | line 1: "starting" does not begin with a time
+            a.log   | starting~stopping                         | line 1: "starting" does not begin with a date and time
             a.log   | 2024-03-09 08:15:02 a~24/03/09 08:15 b    | line 2: "24/03/09 08:15 b" seems to begin with a date
             a.log   | 2024-03-09 8:15:2:7 a                     | --time-format
             a.log   | Mar  9 08:15:02 a                         | --year

@@ -21,6 +21,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,29 @@ class KindsOfFilesTest {
         assertThat(load("a.csv.zst", frames).records()).hasSize(2);
         assertThatThrownBy(() -> load("a.csv.zst", Arrays.copyOf(frames, frames.length - 3)))
                 .hasMessageContaining("zstd file is incomplete");
+    }
+
+    @Test
+    void zipWithOneFileIsRead() throws IOException {
+        byte[] zip = zip("logs/", "logs/a.csv");
+
+        assertThat(load("a.csv.zip", zip).records()).hasSize(2);
+        for (int size : List.of(10, 90)) {
+            assertThatThrownBy(() -> load("a.csv.zip", Arrays.copyOf(zip, size)))
+                    .hasMessageContaining("zip file is incomplete");
+        }
+        assertThatThrownBy(() -> load("a.zip", zip("a.csv", "b.csv"))).hasMessageContaining("zip file with several");
+    }
+
+    private static byte[] zip(String... names) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            for (String name : names) {
+                zip.putNextEntry(new ZipEntry(name));
+                zip.write((name.endsWith("/") ? "" : "t,v\n2024-03-09,1\n2024-03-10,2\n").getBytes(UTF_8));
+            }
+        }
+        return bytes.toByteArray();
     }
 
     /** The second file has more than one buffer of bytes before the second member. */
@@ -106,7 +131,7 @@ class KindsOfFilesTest {
         assertThatThrownBy(() -> load(name, packed)).hasMessageContaining(message);
     }
 
-    /** Each begins like bzip2, xz, lzma, lzip, lzop, lz4, compress, snappy, 7z, RAR, zip, Excel, Parquet, Avro and so on. */
+    /** Each begins like bzip2, xz, lzma, lzip, lzop, lz4, compress, snappy, 7z, RAR, Excel, Parquet, Avro and so on. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -120,7 +145,6 @@ class KindsOfFilesTest {
                 "ff060000734e61507059",
                 "377abcaf271c",
                 "526172211a07",
-                "504b03040a00",
                 "d0cf11e0",
                 "5041523115",
                 "4f626a01",
@@ -138,7 +162,7 @@ class KindsOfFilesTest {
         for (byte[] content : List.of(archive, Zstd.compress(archive), Zstd.compress(Zstd.compress(archive)))) {
             for (String option : List.of("--format=log", "--skip-bad", "--encoding=ISO-8859-1")) {
                 assertThatThrownBy(() -> load("a", content, "--time=now", option))
-                        .hasMessageContaining("text, gzip or zstd");
+                        .hasMessageContaining("text, gzip, zstd or zip");
             }
         }
     }

@@ -129,6 +129,44 @@ class MixedLinesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"", "> node svc.js\n"})
+    void objectThatAServicePrintsBetweenItsEntriesGetsTheTimeAbove(String banner) {
+        String entry = FIRST.replace("}", ",\"level\":30}");
+        String log = banner + entry + "\n{\"dump\":11}\n{\"dump\":12}\n" + SECOND + "\n";
+
+        for (List<String> records : List.of(stored("a.log", log), stored("a.log", log, "--time=time"))) {
+            assertThat(records)
+                    .endsWith(
+                            "1000 ann " + entry,
+                            "1000 ann {\"dump\":11}",
+                            "1000 ann {\"dump\":12}",
+                            "2000 bob " + SECOND);
+        }
+        assertThat(stored("a.log", log, "--skip-bad")).noneMatch(record -> record.contains("dump"));
+    }
+
+    @Test
+    void entryWithoutTheNamedFieldGetsNoAdviceToNameIt() {
+        assertThatThrownBy(() -> stored("a.log", "> node\n" + FIRST + "\n{\"level\":30}\n", "--time=time"))
+                .hasMessageContaining("has no time in the field \"time\"")
+                .hasMessageNotContaining("name it with --time");
+    }
+
+    @Test
+    void adviceThatWasTriedIsTheOnlyOne() {
+        String winston = "info: done {\"timestamp\":\"2024-03-09T08:15:02.000Z\"}\n";
+        String pino = "[10:02:26.284] \033[32mINFO\033[39m (7): up\n";
+        Samples samples = new Samples(directory, ZoneOffset.UTC);
+
+        assertThatThrownBy(() -> samples.load("a.log", winston, "--time=timestamp"))
+                .hasMessageContaining("give --time-regex")
+                .hasMessageNotContaining("name that with --time");
+        assertThatThrownBy(() -> samples.load("a.log", pino))
+                .hasMessageEndingWith("To read the times, give the --date of the first line.")
+                .hasMessageNotContainingAny("--time now", "--format");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"{\"time\":17162\n", "{\"status\":200}\n", "{"})
     void brokenJsonLineIsABadRow(String line) {
         assertThatThrownBy(() -> stored("a.jsonl", FIRST + "\n" + line)).hasMessageStartingWith("line 2: ");

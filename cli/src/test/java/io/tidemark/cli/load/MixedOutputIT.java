@@ -55,6 +55,41 @@ class MixedOutputIT {
         assertThat(times()).endsWith(START_MS + 1, START_MS + 1, START_MS + 2, START_MS + 2);
     }
 
+    /** At first, the text has as many times as the JSON lines, and in a more usual place. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void followedLogIsCutInTheSameWayAfterItHasGrown(boolean isFollowedFirst) {
+        String entry = "{\"level\":30,\"time\":" + START_MS + "}";
+        List<String> records = new ArrayList<>(List.of(BANNER, entry, "2024-05-20 09:00:00 starting migration"));
+        rig.append(LOG, text(records));
+        if (isFollowedFirst) {
+            rig.follow(_ -> false, LOG, "--zone=UTC");
+        } else {
+            rig.load(LOG, "--zone=UTC");
+        }
+        List<String> later = isFollowedFirst ? List.of(entry, entry, entry) : List.of("2024-05-20 10:14:00 INFO up");
+        rig.append(LOG, text(later));
+        records.addAll(later);
+
+        assertThat(rig.follow(_ -> false, LOG, "--zone=UTC").err()).endsWith("killed");
+        assertThat(rig.values()).isEqualTo(records);
+    }
+
+    @Test
+    void followedLogWarnsOnceAboutLinesOfOneKind() {
+        List<String> records = new ArrayList<>(records(true, 1));
+        rig.append(LOG, text(records));
+        List<String> odd = IntStream.range(0, 5)
+                .mapToObj(number -> "{\"level\":" + number + "}")
+                .toList();
+        records.addAll(odd);
+
+        CommandResult result = followWhileAppending(odd, 1);
+
+        assertThat(result.err()).containsOnlyOnce("has no clear time").contains("The line is stored anyway.");
+        assertThat(rig.values()).isEqualTo(records);
+    }
+
     @ParameterizedTest
     @Exhaustive
     @CsvSource({"false, 1", "true, 1", "false, 20", "true, 20"})

@@ -60,7 +60,7 @@ class RunningFeedIT {
             rig.append(LOG, line(4) + "\n" + odd + "\n");
         });
 
-        assertThat(first.err()).contains("line 3", "goes on").endsWith("killed");
+        assertThat(first.err()).contains("line 3", "is stored anyway").endsWith("killed");
         assertThat(rig.values()).containsExactly(line(1), line(2) + "\n" + odd, line(3), line(4) + "\n" + odd);
     }
 
@@ -154,7 +154,7 @@ class RunningFeedIT {
 
         CommandResult result = followWhile(() -> rig.append(LOG, "2024-03-09 11:15:01 +03 b\n".repeat(2)));
 
-        assertThat(result.err()).contains("may be its zone", "goes on").endsWith("killed");
+        assertThat(result.err()).contains("may be its zone", "is stored anyway").endsWith("killed");
     }
 
     @Test
@@ -221,7 +221,7 @@ class RunningFeedIT {
                             .err());
         }
 
-        assertThat(warnings).contains("the clocks changed", "goes on").endsWith("killed");
+        assertThat(warnings).contains("the clocks changed", "is stored anyway").endsWith("killed");
         assertThat(times().stream().skip(1).map(time -> time.substring(11, 16))).containsExactly(inUtc.split(" ", -1));
     }
 

@@ -1,0 +1,57 @@
+package io.tidemark.cli.input;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+
+/** The content of a zip file that contains one file, as logging libraries write it. */
+final class ZipContent extends InputStream {
+    private final ZipInputStream zip;
+    private boolean hasBegun;
+
+    ZipContent(InputStream file) {
+        // The names do not matter, and this encoding accepts any.
+        this.zip = new ZipInputStream(file, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        try {
+            if (!hasBegun && !openNextFile()) {
+                throw new EOFException();
+            }
+            hasBegun = true;
+            int count = zip.read(target, offset, length);
+            if (count < 0 && openNextFile()) {
+                throw new InputException("this is a zip file with several files, as an Excel workbook also is. Unpack"
+                        + " it, or export it as CSV.");
+            }
+            return count;
+        } catch (EOFException | ZipException _) {
+            throw new InputException("the zip file is incomplete, damaged or encrypted. Unpack it, or get it again.");
+        }
+    }
+
+    private boolean openNextFile() throws IOException {
+        ZipEntry entry = zip.getNextEntry();
+        while (entry != null && entry.isDirectory()) {
+            entry = zip.getNextEntry();
+        }
+        return entry != null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        zip.close();
+    }
+}
