@@ -169,7 +169,7 @@ abstract class OtlpLogsTest {
         sendProtobuf(protobufRequest(bytes(5, bytes(1, ByteString.fromHex("4bf66c6e")))));
         sendJson(request("{'body':{'stringValue':'cut \\ud83d'}}"));
 
-        assertThat(logs.values()).containsExactlyInAnyOrder("{\"body\":\"K\uFFFDln\"}", "{\"body\":\"cut ?\"}");
+        assertThat(logs.values()).containsExactlyInAnyOrder("{\"body\":\"K\uFFFDln\"}", "{\"body\":\"cut \uFFFD\"}");
     }
 
     @ParameterizedTest
