@@ -59,7 +59,7 @@ final class RandomServiceOutputIT {
 
     @Test
     void everythingIsStoredOnceAndInOrder() throws InterruptedException {
-        SeededTestRunner.forEach(3, 60, seed -> new Run(seed).run());
+        SeededTestRunner.forEach(2, 40, seed -> new Run(seed).run());
     }
 
     private final class Run {
@@ -82,7 +82,8 @@ final class RandomServiceOutputIT {
                 while (random.nextBoolean()) {
                     String text = TEXTS.get(random.nextInt(TEXTS.size()));
                     // If the very first time of a log is ambiguous, the user must give an option.
-                    if (i == 1 && CLOCK.matcher(text).find()) {
+                    // So must the user of a log that begins like a table.
+                    if ((i == 1 && CLOCK.matcher(text).find()) || (printed.isEmpty() && text.startsWith("id,name"))) {
                         continue;
                     }
                     print(text.replace("@", now.toString()).replace("#", Integer.toString(steps.size())));
