@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** Tells the format of a file from the options, its first lines and its name, in this order. */
 final class FormatDetector {
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*\\[\\s*[{\\]]");
+    private static final Pattern UNQUOTED_NAME = Pattern.compile("\\s*\\[\\s*\\{\\s*\\w");
     private static final Pattern MILLIS_AFTER_COMMA = Pattern.compile("^[^\"]*:\\d\\d:\\d\\d,\\d{3}[ \\]]");
 
     private FormatDetector() {}
@@ -25,9 +26,7 @@ final class FormatDetector {
         }
         String firstLine =
                 beginning.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
-        if (options.records.isPresent()
-                || JsonEnvelope.isCloudTrail(beginning)
-                || (JSON_ARRAY.matcher(beginning).lookingAt() && !options.isSettledLog())) {
+        if (options.records.isPresent() || JsonEnvelope.isCloudTrail(beginning) || isJsonArray(beginning, options)) {
             return InputFormat.JSON;
         }
         if (firstLine.strip().startsWith("{")) {
@@ -55,6 +54,13 @@ final class FormatDetector {
         return name.endsWith(".log") || isLog(beginning, table, new LogLayout(beginning, options, spellings, false))
                 ? InputFormat.LOG
                 : table;
+    }
+
+    /** A followed service can begin with an array as Node.js prints it, whose names have no quotes. */
+    private static boolean isJsonArray(String beginning, InputOptions options) {
+        boolean isBanner = options.isSettledLog()
+                || (options.isFollowed && UNQUOTED_NAME.matcher(beginning).lookingAt());
+        return !isBanner && JSON_ARRAY.matcher(beginning).lookingAt();
     }
 
     /**

@@ -59,7 +59,7 @@ final class RandomServiceOutputIT {
 
     @Test
     void everythingIsStoredOnceAndInOrder() throws InterruptedException {
-        SeededTestRunner.forEach(2, 29, seed -> new Run(seed).run());
+        SeededTestRunner.forEach(2, 32, seed -> new Run(seed).run());
     }
 
     private final class Run {
