@@ -56,7 +56,9 @@ final class KeyCounts {
         StrictUtf8Codec.decode(key.toByteArray()).ifPresent(text -> {
             boolean isQuick = countNewKeys(query().put("key", text), unread);
             // An index that is still being built leaves much to scan.
-            countTexts(DecimalSpellings.of(text), hasKeyIndex && isQuick);
+            List<String> texts = Stream.concat(DecimalSpellings.of(text).stream(), otherPaddings(text))
+                    .toList();
+            countTexts(texts, hasKeyIndex && isQuick);
             otherSpacings(text).forEach(other -> countExactly(Bytes.utf8(other)));
             // A letter with an accent can be one character, or two.
             Stream.of(Normalizer.Form.NFC, Normalizer.Form.NFD)
@@ -77,6 +79,12 @@ final class KeyCounts {
         });
         countExactly(key);
         spellings.keySet().removeIf(other -> other.equals(key) || !keys.containsKey(other));
+    }
+
+    /** Returns the key without padding, and with the space that a CSV file has next to a comma. Leaves out the key itself. */
+    private static Stream<String> otherPaddings(String key) {
+        String bare = key.strip();
+        return Stream.of(bare, bare + " ", " " + bare).distinct().filter(other -> !other.equals(key));
     }
 
     /** Returns a JSON object or array without spaces, and with those of Python. Leaves out the key itself. */

@@ -112,7 +112,9 @@ final class TrimCommand implements Runnable {
                 .toList();
         long deleted = cuts.stream().mapToLong(Cut::records).sum();
         long kept = ranges.stream().mapToLong(PartitionRange::size).sum() - deleted;
-        String amount = PartitionRange.count(deleted) + " of " + topic;
+        // The count is one of offsets. Those of erased or compacted records, and of transaction markers, are among
+        // them.
+        String amount = (deleted == 0 ? "" : "up to ") + PartitionRange.count(deleted) + " of " + topic;
         if (!dryRun && deleted > 0) {
             String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
             if (isAheadOfTable(api, cuts)) {

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.Terminal;
 import io.tidemark.server.http.ServerApiHost;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
@@ -252,6 +253,19 @@ final class EraseCommandIT {
         CommandResult result = result("", "erase TOPIC -y -k " + typed);
 
         assertThat(result.err()).containsOnlyOnce("Another spelling").contains(stored);
+        assertThat(result.status()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"c-17, 'c-17 '", "c-17, ' c-17'", "'c-17   ', c-17"})
+    void keyWithASpaceAtOneEndIsAnotherSpelling(String typed, String stored) {
+        create("max.compaction.lag.ms=1d");
+        CommandResult.of("write", topic, "v", "--key=" + stored, "--url=" + url);
+        CommandResult.of("write", topic, "v", "--key=c-17 b", "--url=" + url);
+
+        CommandResult result = CommandResult.of("erase", topic, "--yes", "--key=" + typed, "--url=" + url);
+
+        assertThat(result.err()).containsOnlyOnce("Another spelling").contains("--key=" + Terminal.forShell(stored));
         assertThat(result.status()).isOne();
     }
 

@@ -263,10 +263,10 @@ class ManageCommandsIT {
     void topicIsTrimmedBeforeATimeOrAnOffset() {
         writeThreeDaysToTwoPartitions("old");
 
-        assertThat(result("topics trim old --before now --dry-run").err()).contains("Would delete 6 records");
+        assertThat(result("topics trim old --before now --dry-run").err()).contains("Would delete up to 6 records");
         assertThat(run("topics trim old --before 2026-05-21 --zone UTC --format table"))
                 .containsPattern("\n1 +1 +1 +2\n")
-                .contains("Deleted 2 records");
+                .contains("Deleted up to 2 records");
         assertThat(result("topics trim old --before-offset 2").err()).contains("--partition");
         assertThat(result("topics trim old --before-offset 9 --partition 0").err())
                 .contains("ends at 3");
@@ -316,7 +316,8 @@ class ManageCommandsIT {
         assertThat(dry.err()).contains("would keep at least 2 records from before 2026-01");
         assertThat(trimmed.status()).isEqualTo(1);
         assertThat(trimmed.err())
-                .contains("Deleted 1 record", "still has 2 records from before 2026-01", "written after that one");
+                .contains(
+                        "Deleted up to 1 record", "still has 2 records from before 2026-01", "written after that one");
         assertThat(result("topics trim late --before 2020-01").status()).isZero();
     }
 
@@ -332,7 +333,7 @@ class ManageCommandsIT {
                     "topics", "trim", "unreadable", "--before=2026-01-01T00:00Z", "--url=" + proxy.url());
 
             assertThat(trimmed.status()).isEqualTo(1);
-            assertThat(trimmed.err()).contains("Deleted 1 record", "needs permission to read unreadable");
+            assertThat(trimmed.err()).contains("Deleted up to 1 record", "needs permission to read unreadable");
         }
     }
 
@@ -342,10 +343,10 @@ class ManageCommandsIT {
 
         assertThat(result("topics trim ahead --before 2962-06-01").err()).contains("in the future", "needs --yes");
         assertThat(result("topics trim ahead --before 2962-06-01 --dry-run").err())
-                .contains("Would delete 3");
-        assertThat(result("topics trim ahead --before 2962-06-01 --yes").err()).contains("Deleted 3");
+                .contains("Would delete up to 3");
+        assertThat(result("topics trim ahead --before 2962-06-01 --yes").err()).contains("Deleted up to 3");
         run("write ahead x");
-        assertThat(result("topics trim ahead --before now").err()).contains("Deleted 1");
+        assertThat(result("topics trim ahead --before now").err()).contains("Deleted up to 1");
     }
 
     @Test
@@ -373,7 +374,7 @@ class ManageCommandsIT {
         assertThat(onTerminal("", "topics trim precious --before-offset 2").status())
                 .isEqualTo(1);
         assertThat(onTerminal("y\n", "topics trim precious --before-offset 1").out())
-                .contains("Deleted 1 record");
+                .contains("Deleted up to 1 record");
         assertThat(run("read precious").lines()).hasSize(2);
         assertThat(onTerminal("", "topics delete precious --yes"))
                 .isEqualTo(new CommandResult(0, "Deleted the topic precious.\n", ""));
