@@ -107,11 +107,14 @@ final class AdoptBucketCommand implements Callable<Integer> {
             ErasurePlanText erasures = new ErasurePlanText(log.planErasures(replaced));
             PrintWriter out = text.out();
             out.println(erasures.count());
+            replaced.ifPresent(
+                    table -> CutoverText.of(log.revertedSettings(table)).forEach(out::println));
             out.flush();
             confirm(log, stores, text.table(), replaced, erasures.risk());
-            adopt(log, replaced)
-                    .flatMap(outcome -> new ErasurePlanText(outcome.erasures()).risk())
-                    .ifPresent(out::println);
+            adopt(log, replaced).ifPresent(outcome -> {
+                CutoverText.of(outcome.groupOffsets()).forEach(out::println);
+                new ErasurePlanText(outcome.erasures()).risk().ifPresent(out::println);
+            });
             if (replaced.isPresent()) {
                 out.println("The table " + owner.orElseThrow() + " is retired.");
             } else if (itsBucket.isPresent()) {

@@ -5,12 +5,14 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.ops.repair.ErasurePlan;
 import io.tidemark.ops.repair.LogSwitch;
 import io.tidemark.ops.repair.ReplacedLog;
+import io.tidemark.ops.repair.RevertedSettings;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.DirectoryRestore;
+import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -21,12 +23,13 @@ import java.util.Optional;
 
 /** Carries out {@code tidemark restore --data}: says what a restore would do, asks, restores, and reports. */
 record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvironment environment) {
-    private record Preview(ReplacedLog.Kind replaced, ErasurePlanText erasures) {}
+    private record Preview(ReplacedLog.Kind replaced, ErasurePlanText erasures, RevertedSettings reverted) {}
 
     void run(Confirmation confirmation) throws IOException {
         String absence = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
         Preview preview = DirectoryRestore.inspect(data, backup, environment.clock(), this::preview);
         out.println(preview.erasures().count());
+        CutoverText.of(preview.reverted()).forEach(out::println);
         out.flush();
         String question = "Replace the data in " + data + " with " + backup + "?";
         Optional<String> risk = preview.erasures().risk();
@@ -51,7 +54,9 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         ReplacedLog replaced = ReplacedLog.of(restored, old);
         ErasurePlan plan =
                 ErasurePlan.of(restored, replaced, environment.clock().instant());
-        return new Preview(replaced.kind(), new ErasurePlanText(plan));
+        RevertedSettings reverted =
+                old.map(items -> RevertedSettings.of(restored, items)).orElse(RevertedSettings.NONE);
+        return new Preview(replaced.kind(), new ErasurePlanText(plan), reverted);
     }
 
     /** Returns why the backup may be the wrong one for the directory; empty if it fits. */
@@ -63,14 +68,14 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         };
     }
 
-    private LogSwitch.Outcome prepare(Path copy, Optional<ItemStore> old) {
+    private LogSwitch.Outcome prepare(Path copy, Optional<EmbeddedStore> old) {
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
             LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
             if (log.lacksObjects()) {
                 throw new CommandFailure(
                         "not restored: the backup lacks objects. Run `tidemark repair --data` on a copy of it.");
             }
-            return log.follow(old);
+            return log.follow(old.map(store -> new LogSwitch.Replaced(store.objects(), store.items())));
         } catch (StartupException e) {
             throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
         }
@@ -93,6 +98,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
                         ? "No offsets have jumped: each partition continues at or just above its old end."
                         : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
                                 + " whose old end is unknown.");
+        lines.addAll(CutoverText.of(outcome.groupOffsets()));
         new ErasurePlanText(outcome.erasures()).risk().ifPresent(lines::add);
         lines.add(RestoreText.PRODUCERS + " Then go through docs/backup-and-restore.md#after-the-cutover.");
         return lines;

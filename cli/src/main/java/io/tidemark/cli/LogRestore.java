@@ -12,6 +12,7 @@ import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.migration.Migration;
 import io.tidemark.ops.repair.LogRepair;
 import io.tidemark.ops.repair.RepairPlan;
+import io.tidemark.ops.repair.RevertedSettings;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.StartupException;
 import io.tidemark.store.ItemStore;
@@ -52,6 +53,8 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
                                 log,
                                 TidemarkServices.withDefaults(used.objects(), used.items(), environment)
                                         .log()));
+                CutoverText.of(RevertedSettings.of(restored.items(), used.items()))
+                        .forEach(line -> text.say("reverts", line));
             }
         }
         live.laterOwner()

@@ -625,6 +625,36 @@ class RestoreCommandIT {
         assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
     }
 
+    /** No group exists at the time of the backup, so the restored table lacks the topic of the offsets too. */
+    @Test
+    void cutoverKeepsTheOffsetsOfAYoungerGroupAndNamesAYoungerQueue() throws StartupException {
+        writeToBothPartitions();
+        String restored = copyTable("restored", TIME);
+        write(orders, 0);
+        InetSocketAddress advertised = InetSocketAddress.createUnresolved("127.0.0.1", 0);
+        try (LocalServer server = LocalServer.start(optionsFor(live.table()).withAdvertised(advertised))) {
+            CommandResult.of("groups", "seek", "young", "orders", "--to=latest", "--yes", "--url=" + server.url());
+            CommandResult.of("queues", "create", "orders", "packers", "--url=" + server.url());
+        }
+
+        CommandResult prepared = restore(AT_TIME);
+        CommandResult adopted = run("adopt-bucket", restored, "--yes");
+
+        try (LocalServer server = LocalServer.start(optionsFor(restored).withAdvertised(advertised))) {
+            CommandResult.of("write", "orders", "new", "--partition=0", "--url=" + server.url());
+            assertThat(CommandResult.of("groups", "lag", "young", "--url=" + server.url())
+                            .out()
+                            .lines())
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("\"lag\":1,"),
+                            second -> assertThat(second).contains("\"lag\":0,"));
+        }
+        assertThat(prepared.out()).contains("drops these queues: packers on orders.");
+        assertThat(adopted.out())
+                .containsSubsequence("drops these queues: packers on orders.", "the backup lacks: young.");
+        assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
+    }
+
     private String copyBucket() {
         AwsSettings copy = AwsTestEndpoint.newStores();
         try (AwsStores target = AwsTestEndpoint.open(copy)) {

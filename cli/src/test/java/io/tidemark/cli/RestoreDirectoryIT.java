@@ -363,6 +363,105 @@ class RestoreDirectoryIT {
         }
     }
 
+    /** The group is still in the backup's records (1), in the dropped ones (4), or at their end (5). */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 4, 5})
+    void groupThatIsYoungerThanTheBackupGetsEachRecordWrittenAfterTheRestore(long committed) throws Exception {
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> young = consumer(server, "young");
+                KafkaConsumer<String, String> billing = consumer(server)) {
+            young.commitSync(Map.of(ORDERS, new OffsetAndMetadata(committed)));
+            billing.commitSync(Map.of(ORDERS, new OffsetAndMetadata(5)));
+        }
+
+        CommandResult restored = restore(data(), backup());
+
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> young = consumer(server, "young");
+                KafkaConsumer<String, String> billing = consumer(server)) {
+            write(server, "f", "g");
+            young.assign(List.of(ORDERS));
+            List<String> values = new ArrayList<>();
+            ConditionWaiter.holds("the consumer has all records", () -> {
+                young.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return young.position(ORDERS) == 8;
+            });
+            assertThat(values).isEqualTo(committed == 1 ? List.of("b", "f", "g") : List.of("f", "g"));
+            assertThat(billing.committed(Set.of(ORDERS))).containsEntry(ORDERS, new OffsetAndMetadata(1));
+        }
+        assertThat(restored.out()).contains("keep offsets that the backup lacks: young.");
+        assertThat(CommandResult.of("audit", "--data=" + data(), "--deep").out())
+                .contains("findings  none");
+    }
+
+    @Test
+    void onlyCommittedOffsetsOfExistingGroupsAndPartitionsAreKept() throws Exception {
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> young = consumer(server, "young")) {
+            run(server, "topics", "create", "later");
+            run(server, "topics", "configure", "orders", "--partitions=2", "--yes");
+            run(server, "groups", "seek", "of-later", "later", "--to=latest", "--yes");
+            run(server, "groups", "seek", "of-new-partition", "orders", "--partition=1", "--to=latest", "--yes");
+            run(server, "groups", "seek", "deleted", "orders", "--to=latest", "--yes");
+            run(server, "groups", "delete", "deleted");
+            KafkaProducer<String, String> producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", server.kafkaAddress(), "transactional.id", "t"),
+                    new StringSerializer(),
+                    new StringSerializer());
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(ORDERS, new OffsetAndMetadata(1)), young.groupMetadata());
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(ORDERS, new OffsetAndMetadata(2)), young.groupMetadata());
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(Map.of(ORDERS, new OffsetAndMetadata(3)), young.groupMetadata());
+            producer.close(Duration.ZERO);
+        }
+
+        assertThat(restore(data(), backup()).out()).contains("keep offsets that the backup lacks: young.");
+
+        try (LocalServer server = start(data());
+                KafkaConsumer<String, String> young = consumer(server, "young")) {
+            assertThat(young.committed(Set.of(ORDERS))).containsEntry(ORDERS, new OffsetAndMetadata(1));
+        }
+    }
+
+    @Test
+    void restoreNamesTheSubscriptionsQueuesAndConfigsThatItReverts() throws Exception {
+        try (LocalServer server = start(backup())) {
+            run(server, "topics", "configure", "orders", "retention.ms=1h", "--yes");
+        }
+        try (LocalServer server = start(data())) {
+            run(server, "subscriptions", "create", "orders", "mail", "--function=" + server.url() + "/none");
+            run(server, "queues", "create", "orders", "shippers");
+            run(server, "topics", "configure", "orders", "tidemark.delete.protection=true");
+        }
+
+        assertThat(restore(data(), backup()).out())
+                .containsSubsequence(
+                        "drops these subscriptions: mail on orders.",
+                        "drops these queues: shippers on orders.",
+                        "orders: retention.ms from unlimited to 1 hour",
+                        "orders: tidemark.delete.protection from true to false",
+                        "Restored");
+    }
+
+    @Test
+    void tableOfPartitionsShowsTheGapAndATrimCountsAnUpperBound() throws Exception {
+        assertThat(restore(data(), backup()).out()).doesNotContain("The restore drops", "configs", "groups");
+
+        try (LocalServer server = start(data())) {
+            assertThat(run(server, "topics", "describe", "orders", "--format=table"))
+                    .contains("A restore has dropped these offsets of partition 0: 2 to 5.");
+            assertThat(CommandResult.of(
+                                    "topics", "trim", "orders", "--offset=end", "--dry-run", "--url=" + server.url())
+                            .err())
+                    .contains("Would delete up to 2 records");
+        }
+    }
+
     @Test
     void restoreSaysWhatItDroppedAndKeepsTheUsersOfTheSameLog() throws Exception {
         addUser(backup(), "removed");
@@ -470,7 +569,7 @@ class RestoreDirectoryIT {
 
         assertThat(restore(root.resolve("lost"), backup(), "--yes").out())
                 .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions")
-                .contains(root.resolve("lost") + " did not exist");
+                .contains(root.resolve("lost") + " did not exist", "tidemark groups seek GROUP TOPIC --to latest");
         assertThat(restore(root.resolve("lost"), backup()).out()).doesNotContain("did not exist");
     }
 
@@ -537,12 +636,16 @@ class RestoreDirectoryIT {
     }
 
     private static KafkaConsumer<String, String> consumer(LocalServer server) {
+        return consumer(server, "billing");
+    }
+
+    private static KafkaConsumer<String, String> consumer(LocalServer server, String group) {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
                         server.kafkaAddress(),
                         "group.id",
-                        "billing",
+                        group,
                         "enable.auto.commit",
                         "false",
                         "auto.offset.reset",

@@ -143,7 +143,7 @@ class RestoredErasedRowsTest {
 
     private ErasurePlan cutOver(TestEnvironment restored) {
         return new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(lake.world.items()))
+                .follow(Optional.of(new LogSwitch.Replaced(lake.world.objects(), lake.world.items())))
                 .erasures();
     }
 

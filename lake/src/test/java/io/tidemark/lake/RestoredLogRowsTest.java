@@ -54,7 +54,7 @@ class RestoredLogRowsTest {
         lake.run();
 
         new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(lake.world.items()));
+                .follow(Optional.of(new LogSwitch.Replaced(lake.world.objects(), lake.world.items())));
         TestProcess log = restored.process();
         Bytes batch = BatchWriter.write(
                 List.of(LakeFixture.record(1, "b")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);

@@ -74,6 +74,9 @@ public final class TopicsCommand implements Runnable {
         partitions.stream()
                 .filter(partition -> partition.has("erasures"))
                 .forEach(partition -> listing.note(describeErasures(partition)));
+        partitions.stream()
+                .filter(partition -> partition.has("dropped_offsets"))
+                .forEach(partition -> listing.note(describeGaps(partition)));
         listing.note("");
         List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
                 .filter(config -> all
@@ -81,6 +84,16 @@ public final class TopicsCommand implements Runnable {
                         || ALWAYS_SHOWN.contains(config.path("name").asText()))
                 .toList();
         listing.print(configs, "name", "value", "is_default", "has_effect");
+    }
+
+    private static String describeGaps(JsonNode partition) {
+        return "A restore has dropped these offsets of partition " + partition.path("partition_id") + ": "
+                + partition
+                        .path("dropped_offsets")
+                        .valueStream()
+                        .map(gap -> gap.path("from_offset") + " to "
+                                + (gap.path("to_offset").asLong() - 1))
+                        .collect(Collectors.joining(", ", "", "."));
     }
 
     private static String describeErasures(JsonNode partition) {

@@ -131,7 +131,7 @@ final class EraseAndRestoreIT {
             restored.passes(Duration.between(restored.now(), replaced.now()));
         }
         return new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(replaced.items()))
+                .follow(Optional.of(new LogSwitch.Replaced(replaced.objects(), replaced.items())))
                 .erasures();
     }
 

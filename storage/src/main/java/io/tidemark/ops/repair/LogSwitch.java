@@ -1,5 +1,7 @@
 package io.tidemark.ops.repair;
 
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.Lanes;
 import io.tidemark.layout.AccessVersion;
@@ -51,6 +53,7 @@ import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.DroppedOffsets.Range;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicDefaults;
 import io.tidemark.transaction.InitProducerIdParameters;
 import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
@@ -72,7 +75,8 @@ import java.util.stream.Stream;
  *
  * <p><b>Invariants.</b> The old DynamoDB table acknowledges no more writes. No offset, schema id or producer id is
  * reused with a different meaning, so every reader can resume at its saved position. No transaction commits if some of
- * its records may have been dropped. No deleted user or ACL comes back, and no erased record.
+ * its records may have been dropped. No deleted user or ACL comes back, and no erased record. No consumer group loses
+ * its position in a partition that both logs have.
  *
  * <p><b>Steps.</b> Both tables are {@linkplain RetiredTable retired}, so that no other process can write. The restored
  * table is then {@linkplain #follow made the continuation} of the old one, adopts the bucket, and is put back into
@@ -92,6 +96,7 @@ public final class LogSwitch {
     private final GapWriter gaps;
     private final TransactionCoordinator transactions;
     private final ErasureRepeater erasures;
+    private final GroupOffsetCarrier groupOffsets;
     private final RuntimeEnvironment environment;
 
     /**
@@ -105,7 +110,21 @@ public final class LogSwitch {
             List<String> droppedTopics,
             int jumpedPartitions,
             boolean hasOldUsers,
-            ErasurePlan erasures) {}
+            ErasurePlan erasures,
+            CarriedOffsets groupOffsets) {}
+
+    /**
+     * The committed offsets that the restored log has taken from the old one.
+     *
+     * @param groups the consumer groups that they belong to
+     * @param isComplete false if the old log is gone, or if its offsets are damaged
+     */
+    public record CarriedOffsets(List<String> groups, boolean isComplete) {
+        static final CarriedOffsets UNKNOWN = new CarriedOffsets(List.of(), false);
+    }
+
+    /** The stores of the old log. */
+    public record Replaced(ObjectStore objects, ItemStore items) {}
 
     public LogSwitch(ObjectStore bucket, ItemStore restored, RuntimeEnvironment environment) {
         this.items =
@@ -119,17 +138,18 @@ public final class LogSwitch {
         this.transactions =
                 new TransactionCoordinator(items, new TransactionMarkerWriter(topics, tails, environment), environment);
         TopicAndPartitionFinder partitions = new TopicAndPartitionFinder(topics);
-        // Only tombstones are appended, and they have no value to check.
+        // Only tombstones and the offsets of groups are appended, and they have no schema to check.
         ValueCheck acceptsAll = (_, _) -> Optional.empty();
+        BatchProduceService batches = new BatchProduceService(
+                objects, partitions, tails, transactions::addPartitions, _ -> acceptsAll, environment);
         RecordProduceService producer = new RecordProduceService(
-                new BatchProduceService(
-                        objects, partitions, tails, transactions::addPartitions, _ -> acceptsAll, environment),
-                partitions,
-                new PartitionReader(heads, objects),
-                tails.offloadedProducers(),
-                environment);
+                batches, partitions, new PartitionReader(heads, objects), tails.offloadedProducers(), environment);
         this.erasures = new ErasureRepeater(
                 objects, items, new ErasureService(producer, partitions, heads, environment), environment);
+        this.groupOffsets = new GroupOffsetCarrier(
+                new LogRepair.Stores(objects, items, environment),
+                new TopicAdmin(items, environment, topics, TopicDefaults.KAFKA),
+                new InternalTopicWriter(partitions, heads, batches, transactions));
     }
 
     /** Returns the ownership of the bucket, which also works while the table is retired. */
@@ -171,6 +191,11 @@ public final class LogSwitch {
         return ErasurePlan.of(items, replaced, items.now(environment.clock()));
     }
 
+    /** Returns what {@link #adopt} would undo now, given a table that this log {@link #replaces}. Only reads. */
+    public RevertedSettings revertedSettings(ItemStore replaced) {
+        return RevertedSettings.of(items, evenIfRetired(replaced));
+    }
+
     private RetiredTable evenIfRetired(ItemStore table) {
         return new RetiredTable(new RetryingItemStore(table, environment), environment);
     }
@@ -198,7 +223,7 @@ public final class LogSwitch {
             // A table that was never used must stay empty. Otherwise it could no longer be the target of a copy.
             if (StoreLayout.hasTopics(items) || TableIdItem.read(items).isPresent()) {
                 items.retire(name);
-                outcome = Optional.of(follow(old.map(ItemStore.class::cast)));
+                outcome = Optional.of(follow(old.map(table -> new Replaced(objects, table))));
             }
             ownership.adopt(environment);
         }
@@ -215,8 +240,8 @@ public final class LogSwitch {
      *
      * @param replaced empty if that log is gone
      */
-    public Outcome follow(Optional<ItemStore> replaced) {
-        ReplacedLog old = ReplacedLog.of(items, replaced);
+    public Outcome follow(Optional<Replaced> replaced) {
+        ReplacedLog old = ReplacedLog.of(items, replaced.map(Replaced::items));
         ErasurePlan plan = planErasures(old);
         mergeAll();
         List<ErasureRepeater.Search> erased = erasures.search(plan);
@@ -234,13 +259,19 @@ public final class LogSwitch {
         }
         skipProducerIds(old);
         old.current().filter(LogSwitch::hasUsers).ifPresent(this::takeUsers);
+        CarriedOffsets carried = CarriedOffsets.UNKNOWN;
+        if (old.current().isPresent()) {
+            Replaced stores = replaced.orElseThrow();
+            carried = groupOffsets.carryFrom(LogRepair.Stores.of(stores.objects(), stores.items(), environment));
+        }
         markAsInService();
         return new Outcome(
                 old.countDropped(items),
                 old.droppedTopics(items),
                 jumped,
                 old.current().filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
-                plan);
+                plan,
+                carried);
     }
 
     private static boolean hasUsers(ItemStore log) {

@@ -47,11 +47,11 @@ public final class DirectoryRestore {
             }
             try (DataDirectoryLock lock = DataDirectoryLock.lock(directory)) {
                 finish(lock.path(), clock);
-                Optional<DataDirectory> old = openIfSound(lock.path());
+                Optional<EmbeddedStore> old = openIfSound(lock.path());
                 try {
-                    return reader.apply(source.items(), old.map(DataDirectory::items));
+                    return reader.apply(source.items(), old.map(EmbeddedStore::items));
                 } finally {
-                    old.ifPresent(DataDirectory::close);
+                    old.ifPresent(EmbeddedStore::close);
                 }
             }
         }
@@ -60,12 +60,12 @@ public final class DirectoryRestore {
     /**
      * Restores a backup. If an earlier restore was interrupted, completes that one first.
      *
-     * @param prepare is called before the commit. It receives the path of the backup's copy, and the old items unless
+     * @param prepare is called before the commit. It receives the path of the backup's copy, and the old stores unless
      *     they are missing or damaged.
      * @return the directory to which the old files were moved, if there were any
      */
     public static Optional<Path> run(
-            Path directory, Path backup, Clock clock, BiConsumer<Path, Optional<ItemStore>> prepare)
+            Path directory, Path backup, Clock clock, BiConsumer<Path, Optional<EmbeddedStore>> prepare)
             throws IOException {
         try (DataDirectoryLock lock = DataDirectoryLock.lock(directory);
                 DataDirectoryLock source = DataDirectoryLock.lockForReading(backup)) {
@@ -85,13 +85,13 @@ public final class DirectoryRestore {
         }
     }
 
-    private static void prepareAndCommit(Path root, Path draft, BiConsumer<Path, Optional<ItemStore>> prepare)
+    private static void prepareAndCommit(Path root, Path draft, BiConsumer<Path, Optional<EmbeddedStore>> prepare)
             throws IOException {
-        Optional<DataDirectory> old = openIfSound(root);
+        Optional<EmbeddedStore> old = openIfSound(root);
         try {
-            prepare.accept(draft, old.map(DataDirectory::items));
+            prepare.accept(draft, old);
         } finally {
-            old.ifPresent(DataDirectory::close);
+            old.ifPresent(EmbeddedStore::close);
         }
         if (!namesIn(root).isEmpty()) {
             DirectorySync.createDirectories(draft.resolve(REPLACED));
@@ -107,11 +107,11 @@ public final class DirectoryRestore {
         delete(root.resolve(DRAFT));
     }
 
-    private static Optional<DataDirectory> openIfSound(Path root) {
+    private static Optional<EmbeddedStore> openIfSound(Path root) {
         try {
             return Optional.of(root)
                     .filter(EmbeddedStore::isIn)
-                    .map(locked -> DataDirectory.open(locked, () -> {}, opened -> {}));
+                    .map(locked -> EmbeddedStore.of(DataDirectory.open(locked, () -> {}, opened -> {})));
         } catch (DataDirectoryException e) {
             if (e.isDamage()) {
                 return Optional.empty();

@@ -59,7 +59,7 @@ public final class EmbeddedStore implements AutoCloseable {
         return of(DataDirectory.open(DataDirectoryLock.lockForReading(path), directory -> {}));
     }
 
-    private static EmbeddedStore of(DataDirectory directory) {
+    static EmbeddedStore of(DataDirectory directory) {
         return new EmbeddedStore(directory.items(), directory.objects(), Optional.of(directory));
     }
 

@@ -55,7 +55,10 @@ final class DirectoryRestoreTest {
     private static Optional<String> restore(Path data, Path backup) throws IOException {
         List<String> seen = new ArrayList<>();
         DirectoryRestore.run(
-                data, backup, Clock.systemUTC(), (copy, old) -> old.ifPresent(items -> seen.add(nameIn(items))));
+                data,
+                backup,
+                Clock.systemUTC(),
+                (copy, old) -> old.ifPresent(store -> seen.add(nameIn(store.items()))));
         return seen.stream().findFirst();
     }
 

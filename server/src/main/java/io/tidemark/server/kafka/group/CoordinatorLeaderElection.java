@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.group;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
+import io.tidemark.cluster.LeaderToken;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.kafka.cluster.Broker;
@@ -51,25 +52,6 @@ final class CoordinatorLeaderElection {
     private volatile List<Optional<LeaderToken>> leaders = List.of();
     private volatile Optional<GroupCoordinator> coordinator = Optional.empty();
     private volatile Optional<CoordinatorMetadataUpdater> topicUpdater = Optional.empty();
-
-    /**
-     * Fencing token that says which server leads a {@code __consumer_offsets} partition. It is stored in the
-     * partition's head. An append succeeds only if it carries the stored token.
-     *
-     * @param incarnationId id of the server process; changes with each restart
-     * @param election a counter, so that a process gets a new token each time it becomes the leader
-     */
-    private record LeaderToken(int nodeId, String incarnationId, int election) {
-        static LeaderToken parse(String value) {
-            String[] parts = value.split("/", 3);
-            return new LeaderToken(Integer.parseInt(parts[0]), parts[1], Integer.parseInt(parts[2]));
-        }
-
-        @Override
-        public String toString() {
-            return nodeId + "/" + incarnationId + "/" + election;
-        }
-    }
 
     CoordinatorLeaderElection(
             InternalTopicWriter internalTopics,

@@ -1,0 +1,62 @@
+package io.tidemark.cli;
+
+import io.tidemark.api.json.ConfigWords;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.ops.repair.LogSwitch.CarriedOffsets;
+import io.tidemark.ops.repair.RevertedSettings;
+import io.tidemark.ops.repair.RevertedSettings.ConfigChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells the user what a cutover does to consumers and configs. Prints nothing about what stays the same. */
+final class CutoverText {
+    private CutoverText() {}
+
+    static List<String> of(RevertedSettings reverted) {
+        List<String> lines = new ArrayList<>();
+        if (!reverted.subscriptions().isEmpty()) {
+            lines.add("The restore drops these subscriptions: "
+                    + list(reverted.subscriptions().stream()
+                            .map(dropped -> dropped.name() + " on " + dropped.topic())));
+        }
+        if (!reverted.queues().isEmpty()) {
+            lines.add("The restore drops these queues: "
+                    + list(reverted.queues().stream().map(dropped -> dropped.group() + " on " + dropped.topic())));
+        }
+        if (!lines.isEmpty()) {
+            lines.add("Create them again before producers write, or they skip the records in between.");
+        }
+        if (!reverted.configs().isEmpty()) {
+            lines.add("The restore changes these topic configs:");
+            reverted.configs().forEach(change -> lines.add("  " + describe(change)));
+            lines.add("A lower retention or another cleanup policy deletes data as soon as maintenance runs."
+                    + " To prevent that, see docs/backup-and-restore.md#after-the-cutover.");
+        }
+        return lines.stream().map(Terminal::safe).toList();
+    }
+
+    private static String describe(ConfigChange change) {
+        return change.topic() + ": " + change.name() + " from " + ConfigWords.of(change.name(), change.current())
+                + " to " + ConfigWords.of(change.name(), change.restored());
+    }
+
+    static List<String> of(CarriedOffsets offsets) {
+        List<String> lines = new ArrayList<>();
+        if (!offsets.groups().isEmpty()) {
+            lines.add(Terminal.safe(
+                    "These consumer groups keep offsets that the backup lacks: " + list(offsets.groups().stream())));
+        }
+        if (!offsets.isComplete()) {
+            lines.add("Consumer groups that are newer than the backup may have lost their offsets, and would skip new"
+                    + " records. Before producers write, stop the consumers of each such group, and run:");
+            lines.add("  tidemark groups seek GROUP TOPIC --to latest");
+        }
+        return lines;
+    }
+
+    private static String list(Stream<String> names) {
+        return names.sorted().collect(Collectors.joining(", ", "", "."));
+    }
+}
