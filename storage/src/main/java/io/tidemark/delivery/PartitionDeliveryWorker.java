@@ -238,6 +238,12 @@ record PartitionDeliveryWorker(
             }
             if (notBefore.isAfter(now)) {
                 environment.sleeper().sleep(Duration.between(now, notBefore));
+                // A worker that has kept its lease writes nothing before the retry, so it must look for a pause or a
+                // seek that came during the sleep.
+                Optional<SubscriptionCursor> current = subscriptions.cursor(id);
+                if (!current.equals(Optional.of(cursor))) {
+                    return current;
+                }
             }
             boolean isCurrent = cursor.revision() == settingsRevision && !notBefore.isAfter(now);
             settingsRevision = cursor.revision();

@@ -72,6 +72,34 @@ final class ChangeDuringDeliveryTest {
     }
 
     @Test
+    void pauseDuringARetryDelayStopsTheRetry() {
+        env.subscribe();
+        env.append(0, "bad");
+        env.failFor("bad");
+        env.duringNextSleep(() -> value(subscriptions.pause(TOPIC, NAME)));
+
+        env.deliver();
+
+        assertThat(env.calls).hasSize(1);
+        assertThat(subscriptions.isCalling(env.status().subscription())).isFalse();
+    }
+
+    @Test
+    void seekDuringARetryDelayStopsTheRetryOfTheSkippedRecord() {
+        env.subscribe();
+        env.append(0, "bad");
+        env.failFor("bad");
+        env.duringNextSleep(() -> {
+            value(subscriptions.seekToOffset(TOPIC, NAME, 0, 1, /* isForwardOnly= */ false));
+            env.append(0, "good");
+        });
+
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("bad"), List.of("good"));
+    }
+
+    @Test
     void newFunctionIsCalledAtOnceAlthoughTheOldOneHasALongRetryDelay() {
         env.subscribe();
         env.append(0, "a");

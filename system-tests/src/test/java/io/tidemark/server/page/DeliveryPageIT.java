@@ -223,6 +223,10 @@ class DeliveryPageIT extends PageWithLogins {
         subscribeTo("/missing", 100);
         JsonNode first = admin.json("POST", path + ":replay", "{'from':'" + DAY + "T09:00:00Z'}");
         admin.json("POST", path + "-replay:pause", "{}");
+        // An invocation that has begun before the pause could get the working function, and finish the replay.
+        ConditionWaiter.until(
+                () -> admin.json("GET", path + "-replay", ""),
+                replay -> !replay.path("is_calling").asBoolean());
         subscribe();
         open(userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.ALTER), view);
         user.click("Replay");
