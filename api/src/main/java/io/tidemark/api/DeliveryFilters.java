@@ -25,6 +25,12 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     /** Marks the stored conditions of a replay in which a star is a wildcard. In those of release 0.12.0, it was not. */
     public static final String WILDCARDS = "wildcards";
 
+    /**
+     * Marks the stored conditions of a replay with a {@code search}, so that release 0.12.0 refuses them. It would also
+     * search the header that the replay adds, and could then send records that were not selected.
+     */
+    public static final String TEXT_SEARCH = "text_search";
+
     @Override
     public ResultOrError<RecordFilter> compile(List<String> patterns) {
         return EventFilter.compiler(schemas).compile(patterns);
@@ -33,7 +39,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     @Override
     public ResultOrError<RecordFilter> compile(String conditions) {
         try {
-            List<String> known = Stream.concat(RouteTable.RANGE_PARAMETERS.stream(), Stream.of(WILDCARDS))
+            List<String> known = Stream.concat(RouteTable.RANGE_PARAMETERS.stream(), Stream.of(WILDCARDS, TEXT_SEARCH))
                     .toList();
             QueryParameters fields = QueryParameters.ofFields(
                     JsonFieldReader.ofBody(conditions, known).texts("", "filters", "parse", "exclude"));

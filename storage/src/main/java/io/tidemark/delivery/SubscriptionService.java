@@ -231,8 +231,10 @@ public final class SubscriptionService {
         long deleted = cursor.isLeased(now) ? 0 : dropped.keptBetween(cursor.next(), Math.min(next, end));
         Totals totals = cursor.totals().plus(deleted, 0, 0);
         SubscriptionCursor shown = cursor.isLeased(now) ? cursor : cursor.with(Optional.empty());
+        // The end of a replay can lie above the last stable offset, where no delivery can read yet.
+        long firstUnreadable = Math.max(next, end);
         long until = cursor.until().orElse(end);
-        long heldBack = dropped.keptBetween(Math.min(Math.max(next, end), until), until);
+        long heldBack = firstUnreadable < until ? dropped.keptBetween(firstUnreadable, until) : 0;
         return new SubscriptionStatus.Progress(partition.partition(), shown.with(totals), lag, behind, heldBack);
     }
 

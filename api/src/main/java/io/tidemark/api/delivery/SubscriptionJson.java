@@ -109,6 +109,9 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         if (DeliveryFilters.hasWildcard(fields)) {
             conditions.put(DeliveryFilters.WILDCARDS, true);
         }
+        if (fields.text("search").isPresent()) {
+            conditions.put(DeliveryFilters.TEXT_SEARCH, true);
+        }
         return new ReplayRequest(
                 new Replay.Selection(fromMs, toMs, conditions.isEmpty() ? "" : pattern(body, conditions)), restarts);
     }

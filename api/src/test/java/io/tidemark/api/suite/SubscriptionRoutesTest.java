@@ -251,6 +251,17 @@ abstract class SubscriptionRoutesTest {
                 .contains("INVALID_CONDITION");
     }
 
+    /** Release 0.12.0 knows {@code search} and {@code ignore_case}, but refuses conditions with an unknown field. */
+    @Test
+    void replayWithASearchIsStoredWithAFieldThatTheLastReleaseRefuses() {
+        put("");
+
+        JsonNode replay = api.post(SUBSCRIPTION + ":replay", "{\"from\":0,\"search\":\"replay\"}")
+                .json();
+
+        assertThat(replay.at("/replay/conditions").asText()).isEqualTo("{\"search\":\"replay\",\"text_search\":true}");
+    }
+
     @Test
     void pausedReplayWarnsWhenItIsStartedAgainUnlessItIsRestarted() {
         put("");
