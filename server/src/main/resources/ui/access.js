@@ -10,7 +10,7 @@ const TITLE = 'Users and ACLs';
 
 export async function showAccess(main, isCurrent) {
   if (!user || !mayOnCluster('DESCRIBE')) {
-    redraw(main, title(TITLE), card(user ? lacking('DESCRIBE', 'cluster') : 'This server has no logins. Start it with --tls-cert to get them.'));
+    redraw(main, title(TITLE), card(user ? lacking('DESCRIBE', 'cluster') : 'Authentication is off on this server. To turn it on, start the server with --tls-cert.'));
     return;
   }
   const [{ data: users }, { data: acls }] = await Promise.all([get('/users'), get('/acls')]);
@@ -23,7 +23,7 @@ export async function showAccess(main, isCurrent) {
   redraw(main, title(TITLE), !mayOnCluster('ALTER') && lacking('ALTER', 'cluster', 'A change'),
     h('section', { class: 'card users' }, h('h2', {}, 'Users'), listings[0].element),
     h('section', { class: 'card acls' }, h('h2', {}, 'ACLs'), listings[1].element,
-      h('p', { class: 'caption' }, 'What no rule allows is denied, and a DENY rule wins. READ, WRITE, DELETE and ALTER include DESCRIBE.')));
+      h('p', { class: 'caption' }, 'An operation is denied unless an ACL allows it, and DENY takes precedence over ALLOW. READ, WRITE, DELETE and ALTER imply DESCRIBE.')));
 
   /** A change can take rights from the user who has made it. */
   async function refresh() {

@@ -26,7 +26,7 @@ function pattern(type, text) {
   const typed = type === 'CLUSTER' ? CLUSTER_NAME : text;
   const isPrefix = typed.length > 1 && typed.endsWith('*');
   if (type === 'TOPIC' && !/^([\w.-]+\*?|\*)$/.test(typed)) {
-    throw new Error(`No topic can match ${typed}. Give one name, or a prefix with * at its end.`);
+    throw new Error(`No topic can match ${typed}. Enter one name, or a prefix followed by *.`);
   }
   return { resource_type: type, resource_name: isPrefix ? typed.slice(0, -1) : typed, pattern_type: isPrefix ? 'PREFIXED' : 'LITERAL' };
 }
@@ -50,7 +50,7 @@ export function aclListing(users, after) {
   return new Listing({
     noun: 'ACL',
     parameter: 'acls',
-    columns: ['User', 'Rule', 'Resource', 'From', ACTIONS],
+    columns: ['User', 'Permission', 'Resource', 'Host', ACTIONS],
     text: sentence,
     cells: (acl) => [
       who(acl), h('span', { class: acl.permission === 'DENY' && 'problem' }, `${acl.permission} ${acl.operation}`), resource(acl), from(acl),
@@ -67,7 +67,7 @@ function askToAdd(users, after) {
   const permission = h('select', {}, options({ ALLOW: 'allow', DENY: 'deny' }));
   const type = h('select', { input: showType }, Object.keys(OPERATIONS).map((value) => h('option', { value }, words(value))));
   const resourceName = textInput({ required: true });
-  const resourceField = field('Name', resourceName, 'orders, a prefix as shop-*, or * for all');
+  const resourceField = field('Name', resourceName, 'a name, a prefix such as shop-*, or * for all');
   const operations = h('fieldset');
   const host = textInput({ placeholder: 'anywhere' });
 
@@ -102,8 +102,8 @@ function askToAdd(users, after) {
     title: 'Add ACLs',
     content: [
       field('User', name, 'or * for every user'), h('datalist', { id: 'user-names' }, users.map((value) => h('option', { value }))),
-      h('div', { class: 'pair' }, field('Rule', permission), field('Resource', type)),
-      resourceField, operations, field('From', host, 'optional, one IP address'), warning],
+      h('div', { class: 'pair' }, field('Permission', permission), field('Resource', type)),
+      resourceField, operations, field('Host', host, 'optional, one IP address'), warning],
     verb: 'Add',
     change,
     after,

@@ -45,19 +45,19 @@ export function obstacleIn({ view, reading }) {
     return "Correct the search first.";
   }
   if (view.live || view.offset !== undefined) {
-    return "To aggregate records, leave the live view or the offset.";
+    return "To aggregate records, stop the live view or clear the offset.";
   }
   if (view.stats !== "count" && !view.of) {
     return "Choose a field.";
   }
   if (view.by && !bucketsOf(view.by)) {
-    return `${quoted(view.by)} is no bucket width. Type a duration from 1s to 24h, such as 5m or 1h30m, or day, week, month or year.`;
+    return `${quoted(view.by)} is not a valid bucket width. Enter a duration from 1s to 24h, such as 5m or 1h30m, or day, week, month or year.`;
   }
   if (groupFields(view).length > MAX_GROUP_FIELDS) {
     return `Group by at most ${MAX_GROUP_FIELDS} fields.`;
   }
   if (fields.some((name) => !name || name.length > 200 || name.split(".").length > 21)) {
-    return "The name of a field needs 1 to 200 characters, with at most 20 dots.";
+    return "A field name must have 1 to 200 characters, with at most 20 dots.";
   }
   return undefined;
 }
@@ -131,7 +131,7 @@ export class Aggregation {
   #checkLimits() {
     if (this.#merge.entries > MAX_ENTRIES) {
       const fix = hasPercentiles(this.scene.view) ? 'Set "Significant digits" to 3, or select' : "Select";
-      throw new Error(`There are more than ${number(MAX_ENTRIES)} different values. ${fix} fewer records.`);
+      throw new Error(`There are more than ${number(MAX_ENTRIES)} distinct values. ${fix} fewer records.`);
     }
     if (this.#merge.groups.size > MAX_GROUPS) {
       throw new Error(
@@ -149,7 +149,7 @@ export class Aggregation {
     const without = this.#withoutNumber;
     return [
       this.missing > 0 &&
-        `Incomplete: ${count(this.missing, "offset")} left out, as deleted meanwhile, too large or not decodable.`,
+        `Incomplete: ${count(this.missing, "offset")} skipped, because the records were deleted, are too large or cannot be decoded.`,
       this.isHeldBack && "An open transaction holds back later records.",
       this.#uncompared && aboutUncompared(this.#uncompared),
       without > 0 &&
@@ -163,10 +163,10 @@ export class Aggregation {
 function aboutUncompared({ count: records, example }) {
   const value = quoted(example.value);
   if (example.expected === "fields") {
-    return `${count(records, "record")} could not be parsed or compared. Give a parse pattern that fits ${value}.`;
+    return `${count(records, "record")} could not be parsed or compared. Enter a parse pattern that matches ${value}.`;
   }
   return (
-    `${count(records, "record")} with a value that could not be added or compared, such as ${value} in ` +
+    `${count(records, "record")} with a value that could not be summed or compared, such as ${value} in ` +
     `${nameOf(example.field)}. To see such values, group by that field, or choose its last value.`
   );
 }

@@ -74,7 +74,7 @@ async function exchange(path, options, isRead) {
     return [response, await new Response(body).text()];
   } catch {
     options?.signal?.throwIfAborted();
-    throw silence.signal.aborted ? new ReadTimeoutError() : new ApiError(0, 'The server does not respond. Is it still running?');
+    throw silence.signal.aborted ? new ReadTimeoutError() : new ApiError(0, 'The server is not responding. Is it still running?');
   } finally {
     clearTimeout(timer);
   }
@@ -92,7 +92,7 @@ async function call(path, options) {
       // The answer is not JSON, for example because a proxy has sent it. So its text is the error message.
     }
     if (problem.error_code === OVER_QUOTA && isRead) {
-      reportProblem('You have used up your quota for reading. The page waits, and then goes on.');
+      reportProblem('You have exceeded your read quota. The request will be retried shortly.');
       await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
       return call(path, options);
     }
@@ -118,7 +118,7 @@ export async function patiently(send, signal, waiting) {
       if (!waiting || !error.isTemporary || signal.aborted || performance.now() >= end) {
         throw error;
       }
-      waiting(`${error.message.replace(/[^.?]$/, '$&.')} Trying again…`);
+      waiting(`${error.message.replace(/[^.?]$/, '$&.')} Retrying…`);
       await new Promise((resume) => setTimeout(resume, pause * (1 + Math.random()) / 2));
     }
   }
@@ -150,7 +150,7 @@ export const topicId = async (topic) => (await get(topicPath(topic))).topic_id;
 /** Returns a name as a part of a path. A browser resolves dots even if they are encoded, and would call another route. */
 export function segment(name) {
   if (['', '.', '..'].includes(name)) {
-    throw new Error(`A browser cannot send the name "${name}". Use Kafka's tools for it.`);
+    throw new Error(`A browser cannot send the name "${name}". Use the Kafka command-line tools instead.`);
   }
   return encodeURIComponent(name);
 }

@@ -52,7 +52,7 @@ async function show() {
   } catch (error) {
     if (isCurrent()) {
       leave();
-      redraw(main, title('This did not work'), h('p', { class: 'card problem', role: 'alert' }, error.message),
+      redraw(main, title('This view could not be loaded'), h('p', { class: 'card problem', role: 'alert' }, error.message),
         h('p', {}, h('button', { type: 'button', click: show }, 'Try again')));
     }
   }

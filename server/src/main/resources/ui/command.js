@@ -4,7 +4,7 @@ import { quote, token, user } from './api.js';
 import { textsIn } from './textlist.js';
 
 /** Stands before the colon that introduces a command. */
-export const WITH_LOGIN = token ? ', with the --url and the login of this page' : '';
+export const WITH_LOGIN = token ? ', if you add the --url and the credentials of tidemark page' : '';
 
 /** @param query the parameters of a range, or `partition` and `offset` */
 export function readCommand(topic, query, format) {

@@ -84,10 +84,10 @@ export const equalsText = ({ operator, value }) => operator === '=' && operand(v
 function refusalOf(typed, conditions, texts) {
   const bare = typed.replace(new RegExp(STRING, 'gu'), '""').replace(/\([^()=<>]*\)/g, '');
   if (/^[^=<>]*[=<>].*\sor\s.*[=<>]/i.test(bare) && /(?:^|\s)\(+[^()=<>]*[=<>]/.test(bare)) {
-    return 'Conditions have no parentheses. "and" binds tighter than "or": write a=1 and c=3 or b=2 and c=3.';
+    return 'Conditions do not support parentheses. "and" takes precedence over "or": write a=1 and c=3 or b=2 and c=3.';
   }
   if (conditions.some(isKey) && conditions.some((condition) => condition.beginsAlternative)) {
-    return 'key= cannot be in an alternative. Search for each alternative on its own.';
+    return 'key= cannot be combined with "or". Search for each alternative separately.';
   }
   return [...texts.map((text) => !isAll(STRING, text.trim()) && unreadBound(text)),
     ...conditions.map((each) => unclear(each) && (unreadBound(each.value) ?? unclear(each)))].find(Boolean);
@@ -96,7 +96,7 @@ function refusalOf(typed, conditions, texts) {
 /** Returns a sentence if a text compares a name with digits that are neither a number nor a time. */
 function unreadBound(text) {
   const [, name] = new RegExp(String.raw`(?:^|\s)(${STRING}|${PATH})(?<!-) ?[<>]=? ?[^\s\p{L}=<>]*\d`, 'u').exec(text) ?? [];
-  return name && `The search cannot compare ${textOf(name)} with that. Write a number as 1200.5, and a date as 2026-05-20.`;
+  return name && `The search cannot compare ${textOf(name)} with that value. Write a number as 1200.5, and a date as 2026-05-20.`;
 }
 
 /** Returns those of the names that stand before an operator in the typed words, outside of quotes. */
@@ -121,7 +121,7 @@ function unclear(condition) {
   const each = value.replace(AND_OR, (_, word) => ` ${operator === '!=' ? 'and' : word} ${written(path, operator, '')}`);
   const several = isKey(condition) ? 'search once for each key' : `write ${written(path, operator, each)}`;
   return each !== value
-    && `${written(path, operator, value)} has two readings. For several values, ${several}. For one value, write ${written(path, operator, quoted(value))}`;
+    && `${written(path, operator, value)} is ambiguous. For several values, ${several}. For one value, write ${written(path, operator, quoted(value))}`;
 }
 
 /** Returns what to type for a condition. */

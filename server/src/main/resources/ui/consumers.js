@@ -37,13 +37,13 @@ export function consumersPanel(topic, allowed, selectedTime) {
     noun: 'consumer',
     parameter: false,
     reload,
-    columns: ['Name', 'Kind', 'State', numeric('Lag'), ACTIONS],
+    columns: ['Name', 'Type', 'State', numeric('Lag'), ACTIONS],
     text: (consumer) => consumer.name,
     cells: (consumer) => consumer.cells(),
     moreCells: (consumer) => consumer.moreCells?.(),
-    empty: user ? 'This topic has no consumers that you may see.' : 'Nobody reads this topic with a stored position.',
+    empty: user ? 'This topic has no consumers that you have permission to see.' : 'This topic has no consumer groups, subscriptions or queues.',
   });
-  const hint = h('p', { class: 'caption', hidden: true }, 'A reset proposes the time and the partition that you have selected. A replay proposes the time range and the search.');
+  const hint = h('p', { class: 'caption', hidden: true }, 'Reset starts with the time and the partition that you have selected. Replay starts with the selected time range and the search.');
 
   async function reload() {
     const [subscriptions, groups, queues] = await Promise.all([

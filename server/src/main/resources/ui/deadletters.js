@@ -41,7 +41,7 @@ export function deadLetterFacts(subscription, mayRead) {
   const place = mayRead ? link("topics", topic) : topic;
   const error = redrive?.last_error ? h("span", { class: "problem error" }, redrive.last_error) : undefined;
   return [
-    ["Dead letters", [`${number(pending)} to redrive. Each dead letter is kept with its error in `, place]],
+    ["Dead letters", [`${number(pending)} to redrive. Dead letters are stored with their errors in `, place]],
     redrive && ["Redrive", [redriveText(redrive), error]],
   ];
 }
@@ -60,7 +60,7 @@ export function askToRedrive(subscription, path, after) {
     content: h(
       "p",
       {},
-      `The function gets each dead letter that no earlier redrive has sent, now ${pending}. `,
+      `The function receives ${pending} that no earlier redrive has sent. `,
       "A record that fails again becomes a new dead letter.",
     ),
     verb: "Redrive",

@@ -36,8 +36,8 @@ export async function askToDelete(topic, allowed) {
   const draw = () =>
     redraw(
       lists,
-      h("p", {}, "This deletes for good:"),
-      bullets([`all records, now about ${number(shown.records)}`, ...shown.goes]),
+      h("p", {}, "This permanently deletes:"),
+      bullets([`all records, currently about ${number(shown.records)}`, ...shown.goes]),
       shown.writers.length > 0 && [
         h("p", {}, "This is the dead-letter topic of:"),
         bullets(shown.writers),
@@ -47,8 +47,8 @@ export async function askToDelete(topic, allowed) {
           "Deleted dead letters cannot be redriven. Delivery continues, and the next dead letter creates this topic again.",
         ),
       ],
-      shown.stays.length > 0 && [h("p", {}, "These stay:"), bullets(shown.stays)],
-      Boolean(user) && h("p", { class: "quiet" }, "The ACLs stay. Consumers that you may not see are not listed."),
+      shown.stays.length > 0 && [h("p", {}, "These are kept:"), bullets(shown.stays)],
+      Boolean(user) && h("p", { class: "quiet" }, "The ACLs are kept. This list has only the consumers that you have permission to see."),
     );
   draw();
   const confirm = ask({
@@ -62,7 +62,7 @@ export async function askToDelete(topic, allowed) {
       const news = newsBetween(before, shown);
       if (news) {
         draw();
-        throw new Error(`${news} Read the list again, and then confirm.`);
+        throw new Error(`${news} Review the list, and then confirm again.`);
       }
       await remove(withQuery(topicPath(topic), { topic_id: shown.id }));
       return `Deleted the topic ${topic}.`;
@@ -75,11 +75,11 @@ export async function askToDelete(topic, allowed) {
 /** @type {(before: Effects, now: Effects) => string | false} */
 function newsBetween(before, now) {
   if (now.id !== before.id) {
-    return "Somebody has deleted this topic, and created another one with its name.";
+    return "This topic has been deleted and created again.";
   }
   // A busy topic always has some more, and must still be deletable.
   if (now.records > 2 * before.records) {
-    return "The topic has many more records than the list has said.";
+    return "The topic now has many more records than the list showed.";
   }
   const known = [...before.goes, ...before.writers];
   return (
@@ -115,14 +115,14 @@ async function effectsOf(topic, allowed) {
     id,
     records: /** @type {any[]} */ (partitions).reduce((total, each) => total + offsetsIn(each), 0),
     goes: [
-      ...subscriptions.map((each) => `the subscription ${each.subscription_name}, which calls ${each.function}`),
+      ...subscriptions.map((each) => `the subscription ${each.subscription_name}, which invokes ${each.function}`),
       ...queues.map(
         (queue) =>
-          `the queue ${queue.group_id}, ${queue.function ? `which calls ${queue.function.function}` : "whose workers get no more records"}`,
+          `the queue ${queue.group_id}, ${queue.function ? `which invokes ${queue.function.function}` : "whose workers receive no more records"}`,
       ),
       ...groups.map(
         ({ consumer_group_id: id, consumer_count: members }) =>
-          `the offsets of the group ${id}${members ? `, which has ${count(members, "running consumer")}` : ""}`,
+          `the committed offsets of the group ${id}${members ? `, which has ${count(members, "active member")}` : ""}`,
       ),
     ],
     writers: [
@@ -166,7 +166,7 @@ async function writingSubscription(topic) {
   }
   const line = `the subscription ${owner.subscription_name} of the topic ${owner.topic_name}`;
   if (!(await topicRights(owner.topic_name)).includes("READ")) {
-    return [`${line}, if that exists`];
+    return [`${line}, if it exists`];
   }
   // Any topic can have such a name, so its middle need not be a valid name for a subscription.
   const found = (await getIfKnown(topicPath(owner.topic_name)))

@@ -25,7 +25,7 @@ export const reportProblem = (text) => flash('notice', text);
 export async function requireSame(noun, shown, now, refresh) {
   if (JSON.stringify(shown) !== JSON.stringify(now)) {
     await refresh();
-    throw new Error(`The ${noun} has changed since the page has shown it, so it stays. Cancel, and look at it again.`);
+    throw new Error(`The ${noun} has changed since it was displayed, so it was not deleted. Cancel, and review it again.`);
   }
 }
 

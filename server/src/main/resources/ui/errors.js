@@ -25,10 +25,10 @@ const SUBJECTS = new Map([
 /** @type {(message: string, problem: Problem) => string} */
 export function errorText(message, { error_name: name, field = "", reason, value }) {
   if (name === "DECIMAL_MARK_NEEDED") {
-    return `What ${JSON.stringify(value)} in ${field} means depends on the decimal mark. Choose one.`;
+    return `The meaning of ${JSON.stringify(value)} in ${field} depends on the decimal separator. Choose one.`;
   }
   if (field === "topic_id" && reason) {
-    return "Somebody has deleted this topic, and created another one with its name.";
+    return "This topic has been deleted and created again.";
   }
   if (reason && SUBJECTS.has(field)) {
     return `${SUBJECTS.get(field)} ${reason}${reason.endsWith(".") ? "" : "."}`;

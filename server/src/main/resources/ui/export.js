@@ -91,7 +91,7 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
     file: new File(parts, `${topic}${command || hasGaps || lost || aboutHeldBack(heldBack) ? '-incomplete' : ''}.${format}`, { type }),
     report: `Exported ${count(written, 'committed record')}${notCompared(uncompared)}.`
       + (lost ? ` Deleted before they were read: ${count(lost, 'offset')}.` : '')
-      + `${hasGaps ? ' Some are missing: they are too large for HTTP.' : ''}${aboutHeldBack(heldBack)}${note}`,
+      + `${hasGaps ? ' Some records are missing, because they are too large for an HTTP response.' : ''}${aboutHeldBack(heldBack)}${note}`,
     command,
   });
   const pages = view.offset === undefined
@@ -107,7 +107,7 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
       const part = encoder.encode(line(record));
       bytes += part.length;
       if (bytes > MAX_BYTES) {
-        return result(` There are more, but an export ends at ${size(MAX_BYTES)}. This command reads all${WITH_LOGIN}:`, readCommand(topic, { ...range, offset: view.offset }, format));
+        return result(` There are more, but an export is limited to ${size(MAX_BYTES)}. This command reads all of them${WITH_LOGIN}:`, readCommand(topic, { ...range, offset: view.offset }, format));
       }
       parts.push(part);
       written += 1;
@@ -121,5 +121,5 @@ function aboutHeldBack(partitions = []) {
   const offsets = partitions.reduce((sum, held) => sum + held.offsets, 0);
   const where = partitions.length === 1 ? `partition ${partitions[0].partition_id}` : count(partitions.length, 'partition');
   return offsets ? ` Records may be missing: an open transaction holds back ${count(offsets, 'offset')} of ${where}.`
-    + ' The table shows them, but such records may yet be aborted.' : '';
+    + ' The table shows them, but they may still be aborted.' : '';
 }

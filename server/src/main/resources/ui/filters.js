@@ -55,7 +55,7 @@ function filtersOf({ view, reading }) {
     filters.push([`Partition ${view.partition}`, { partition: undefined }]);
   }
   if (hasTime(view)) {
-    filters.push(["Selected time", { from: undefined, to: undefined }]);
+    filters.push(["Time range", { from: undefined, to: undefined }]);
   }
   if (view.search && !reading.refusal) {
     const kind = view.regex ? "Regular expression" : "Search";

@@ -60,7 +60,7 @@ export function duration(ms) {
 }
 
 /** Says what the `lag_seconds` of a queue or a subscription means. */
-export const AGE_NOTE = 'An age goes by the newest timestamp in the batch of the next record. A single record can be older.';
+export const AGE_NOTE = 'The age is based on the newest timestamp in the next batch, so individual records can be older.';
 
 /** Returns a length of time in its largest unit, rounded down. */
 export function roughDuration(ms) {
@@ -123,7 +123,7 @@ export function isDay(selection) {
   return Boolean(selection) && selection.from === startOf('day', selection.from) && selection.to === startOf('day', selection.from, 1);
 }
 
-export const TIME_EXAMPLES = 'Write a time like 2022, 2022-05, 2022-05-20 or 2022-05-20 16:00.';
+export const TIME_EXAMPLES = 'Enter a time such as 2022, 2022-05, 2022-05-20 or 2022-05-20 16:00.';
 
 /** Returns the first moment of a typed year, month, day or time; undefined for another text. Without an offset, it is local. */
 export function fromInput(text) {

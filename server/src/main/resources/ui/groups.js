@@ -10,7 +10,7 @@ import { askForReset } from './reset.js';
 import { lacking, topicRights } from './rights.js';
 
 const GROUPS = '/consumer-groups';
-const HAS_MEMBERS = 'The group has members. Stop them before you reset or delete it.';
+const HAS_MEMBERS = 'The group has active members. Stop them before you reset or delete it.';
 const groupPath = (id) => `${GROUPS}/${segment(id)}`;
 const may = (group, operation) => group.authorized_operations.includes(operation);
 const hasCommit = (lag) => lag.current_offset !== null;
@@ -37,7 +37,7 @@ export async function showGroups(main, isCurrent) {
       may(group, 'DESCRIBE') ? link('groups', group.consumer_group_id) : group.consumer_group_id,
       words(group.state), number(group.consumer_count)],
     moreCells: (group) => (may(group, 'DESCRIBE') ? lagCells(group.consumer_group_id) : []),
-    empty: user ? 'There are no consumer groups that you may see.' : 'There are no consumer groups. A Kafka consumer with a group id creates one.',
+    empty: user ? 'There are no consumer groups that you have permission to see.' : 'There are no consumer groups. A Kafka consumer with a group ID creates one.',
   });
   redraw(main, title('Consumer groups'), card(listing.element));
   await listing.show(groups);
@@ -66,8 +66,8 @@ async function groupView(id, refresh) {
         may(group, 'DELETE') && button('Delete group…', () => askToDelete(id, lags, refresh), { class: 'quiet-button problem', disabled: isBusy })],
     }),
     isBusy && (may(group, 'READ') || may(group, 'DELETE')) && h('p', { class: 'caption' }, HAS_MEMBERS),
-    topics.length ? topics : h('p', { class: 'card quiet' }, `The group has no offsets${user ? ' in topics that you may see' : ''}.`),
-    members.length > 0 && card(h('h2', {}, 'Members'), table(['Client', 'Host', numeric('Partitions'), 'Member id'],
+    topics.length ? topics : h('p', { class: 'card quiet' }, `The group has no committed offsets${user ? ' in topics that you have permission to see' : ''}.`),
+    members.length > 0 && card(h('h2', {}, 'Members'), table(['Client ID', 'Host', numeric('Partitions'), 'Member ID'],
       members.map((member) => [member.client_id, member.host.replace(/^\//, ''), number(member.assignments.length), member.consumer_id])))];
 }
 
@@ -75,10 +75,10 @@ async function topicCard(group, topic, lags, refresh) {
   const reset = groupResetButton(group, topic, await topicRights(topic), refresh);
   return card(
     h('div', { class: 'toolbar' }, h('h2', {}, link('topics', topic)), reset),
-    table([PARTITION, ...['Position', 'End', 'Lag'].map(numeric), 'Member'],
+    table([PARTITION, ...['Committed offset', 'Log end offset', 'Lag'].map(numeric), 'Member'],
       lags.map((lag) => [number(lag.partition_id), hasCommit(lag) ? number(lag.current_offset) : 'none',
         number(lag.log_end_offset), number(lag.lag), lag.client_id || '–'])),
-    !lags.every(hasCommit) && h('p', { class: 'caption' }, 'In a partition without a position, every record counts as lag.'),
+    !lags.every(hasCommit) && h('p', { class: 'caption' }, 'In a partition without a committed offset, every record counts as lag.'),
     !reset && lacking('READ', 'group and the topic', 'A reset'));
 }
 
@@ -110,7 +110,7 @@ function askToDelete(id, shown, refresh) {
   const offsetsIn = (lags) => lags.filter(hasCommit).map((lag) => [lag.topic_name, lag.partition_id, lag.current_offset]);
   ask({
     title: `Delete the group ${id}?`,
-    content: h('p', {}, 'It loses its offsets in all topics. A consumer that comes back begins where its auto.offset.reset says. Its configs and ACLs stay.'),
+    content: h('p', {}, 'This deletes its committed offsets in all topics. A consumer that rejoins starts according to its auto.offset.reset. The configs and ACLs of the group are kept.'),
     verb: 'Delete',
     isDangerous: true,
     change: async () => {

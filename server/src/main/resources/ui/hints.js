@@ -60,7 +60,7 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
       }
     }
   }
-  return !hints.size && inRange.isEmpty && hasRecords === false ? ['The range has no records.'] : [...hints];
+  return !hints.size && inRange.isEmpty && hasRecords === false ? ['The time range has no records.'] : [...hints];
 }
 
 /** The syntax can take the name of a field as a text, or a part of that name. */
@@ -70,12 +70,12 @@ const fieldsAsText = (typed, conditions, fields) => namesBeforeOperators(typed, 
     ? `Write ${name}="" for the empty value, and compare only with a number or a time.` : `Put its name in double quotes: ${quoted(name)}`}`);
 
 const hiddenField = ({ path, operator, value }, { fields }) => path === 'key' && fields.has('value.key')
-  && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
+  && `${path} refers to the record's ${path}. For the field with that name, write value.${path}${operator}${value}`;
 
 const isBareWord = ({ path, operator, value }) => /^[\p{L}_@$]/u.test(value) && operand(value).startsWith('"') && !isKey({ path, operator, value });
 
 const otherField = (condition, { fields }) => isBareWord(condition) && fields.has(pathOf(condition.value))
-  && `${written(condition.path, condition.operator, condition.value)} compares with the text ${quoted(condition.value)}, `
+  && `${written(condition.path, condition.operator, condition.value)} compares with the string ${quoted(condition.value)}, `
   + `and not with the field ${condition.value}. A condition cannot compare two fields.`;
 
 const textsAt = (path, fields) => fields.get(path)?.filter((each) => typeof each === 'string') ?? [];
@@ -90,7 +90,7 @@ function otherCase(condition, { fields, conditions, ignoresCase }) {
   const other = !ignoresCase && hasCase(condition) && textsAt(path, fields)
     .find((text) => isSameText(text, textOf(value)) && !conditions.some((named) => named.path === path && textOf(named.value) === text));
   return other && `${written(path, '=', value)} does not find ${quoted(other)}. `
-    + (conditions.some(needsCase) ? 'Name each spelling, with "or".' : '"Ignore case" finds it too.');
+    + (conditions.some(needsCase) ? 'List each spelling, joined by "or".' : '"Ignore case" finds it too.');
 }
 
 async function keptUnread({ path, operator, value }, { fields, findInSample }) {
@@ -117,7 +117,7 @@ function statusClass({ path, operator, value }, { fields }) {
 function thousands({ path, value }, { fields, range }) {
   const withPoint = textsAt(path, fields).filter((text) => /^-?\d*\.\d+$/.test(text));
   return !range.decimal_mark && isNumber(value) && withPoint.length && withPoint.every((text) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(text))
-    && `In ${nameOf(path)}, the point of "${withPoint[0]}" counts as the decimal mark. If it separates thousands, choose the decimal mark "comma".`;
+    && `In ${nameOf(path)}, the point in "${withPoint[0]}" is treated as the decimal separator. If it separates thousands, choose the decimal separator "comma".`;
 }
 
 /** The levels of pino and bunyan are numbers, so `level=error` finds nothing. */
@@ -135,7 +135,7 @@ async function missingField({ path }, { records, fields, finds }) {
   }
   const missing = `No recent record has the field ${nameOf(path)}.`;
   if (path.startsWith('value.') && !fields.get('value')?.some(isObject)) {
-    return `${missing} Their values are neither JSON objects nor in a known format. Give a parse pattern under "More", or choose "Search for this as text".`;
+    return `${missing} Their values are neither JSON objects nor in a known format. Enter a parse pattern under "More", or choose "Search for this as text".`;
   }
   return missing + didYouMean(path, fields);
 }
@@ -156,7 +156,7 @@ async function textField({ path, operator, value }, { fields, finds }) {
     return undefined;
   }
   const example = values[0].replace(new RegExp(`^(.{${MAX_SHOWN}}).+`, 'su'), '$1…');
-  return `The field ${nameOf(path)} is a text, such as "${example}". The search cannot compare that with ${textOf(value)}.`;
+  return `The field ${nameOf(path)} is a string, such as "${example}". The search cannot compare that with ${textOf(value)}.`;
 }
 
 /** Java's serializers write a long, an int or a short as its bytes, the highest first. */
@@ -170,5 +170,5 @@ function numberKey({ path, operator, value }, { records }) {
     .map(({ key }) => (key.type === 'BINARY' ? atob(key.data ?? '') : bytesOf(key.data)).length)
     .find((length) => [8, 4, 2].includes(length) && BigInt.asIntN(8 * length, number) === number);
   const bytes = Array.from({ length: size }, (_, i) => Number(BigInt.asUintN(8, number >> BigInt(8 * (size - 1 - i)))));
-  return size && `Recent keys are no texts, but have ${size} bytes. For the number ${typed}, use key=base64:${btoa(String.fromCharCode(...bytes))}`;
+  return size && `Recent keys are binary, and have ${size} bytes. For the number ${typed}, use key=base64:${btoa(String.fromCharCode(...bytes))}`;
 }

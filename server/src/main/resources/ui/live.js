@@ -19,7 +19,7 @@ const SHORTEST_PAUSE_MS = 50;
 
 /** @type {Record<string, string>} */
 const REASONS = {
-  40403: "The topic is gone.",
+  40403: "The topic has been deleted.",
   PAGE_TOKEN_REFUSED: "The topic was deleted and created again, or restored.",
 };
 

@@ -29,7 +29,7 @@ export async function showOverview(main, isCurrent) {
 }
 
 function serversCard(servers) {
-  return card(h('h2', {}, count(servers.length, 'server')), table(['Address for Kafka clients', numeric('Id'), 'Zone'],
+  return card(h('h2', {}, count(servers.length, 'server')), table(['Address for Kafka clients', numeric('Broker ID'), 'Availability zone'],
     servers.map((server) => [
       [server.address, server.is_self && h('small', { class: 'quiet' }, ' this server')], server.broker_id, server.rack ?? '–']), 'figures'));
 }
@@ -38,10 +38,10 @@ function throttledCard({ data, throttled }) {
   const heading = h('h2', {}, THROTTLED);
   if (throttled.length === 0) {
     return card(heading, h('p', { class: 'quiet' },
-      data.length === 0 ? 'Nobody: there are no quotas. The command is tidemark quotas.' : 'Nobody in the last hour.'));
+      data.length === 0 ? 'No client is throttled, because there are no quotas. You can set them with "tidemark quotas".' : 'No client was throttled in the last hour.'));
   }
   const all = () => h('span', { class: 'quiet' }, 'all');
-  return card(heading, table(['User', 'Client id', 'Quota', 'Throttled', 'In total'], throttled.map((each) => {
+  return card(heading, table(['User', 'Client ID', 'Quota', 'Last throttled', 'Total throttle time'], throttled.map((each) => {
     const end = Date.parse(each.throttled_until);
     return [each.user_name ?? all(), each.client_id ?? all(),
       `${each.quota === 'producer_byte_rate' ? 'writes' : 'reads'} ${size(each.byte_rate)}/s`,
@@ -50,14 +50,14 @@ function throttledCard({ data, throttled }) {
 }
 
 function certificateCard(expiry) {
-  const heading = h('h2', {}, 'Certificate of this server');
+  const heading = h('h2', {}, 'TLS certificate of this server');
   if (!expiry) {
-    return card(heading, h('p', { class: 'quiet' }, 'There is none, so the server has neither TLS nor logins. The option is --tls-cert.'));
+    return card(heading, h('p', { class: 'quiet' }, 'There is none, so TLS and authentication are off. To turn them on, start the server with --tls-cert.'));
   }
   const end = Date.parse(expiry);
   const isUrgent = end - Date.now() < WARNING_MS;
   return card(heading,
     h('p', { class: isUrgent ? 'certificate problem' : 'certificate' },
-      h('strong', {}, `${end < Date.now() ? 'Ended' : 'Ends'} ${age(end)}`), `, on ${moment(end)}.`),
-    isUrgent && h('p', {}, 'Renew it now. Clients refuse a certificate that has ended.'));
+      h('strong', {}, `${end < Date.now() ? 'Expired' : 'Expires'} ${age(end)}`), `, on ${moment(end)}.`),
+    isUrgent && h('p', {}, 'Renew it now. Clients reject an expired certificate.'));
 }

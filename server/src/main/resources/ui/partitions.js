@@ -10,7 +10,7 @@ import { count, number, offsetsIn, size } from "./format.js";
  * @import {Go} from './view.js'
  */
 
-const COLUMNS = ["Partition", "Log start", "Last stable offset", "End", "Offsets", "Size", "Stored"];
+const COLUMNS = ["Partition", "Log start offset", "Last stable offset", "High watermark", "Offsets", "Size", "Stored size"];
 
 /** @type {(topic: string, mayAdd: boolean, go: Go) => Part & {element: HTMLElement}} */
 export function partitionsPanel(topic, mayAdd, go) {
@@ -76,7 +76,7 @@ function askForMore(topic, now, after) {
   const total = h("input", { type: "number", min: now + 1, value: now + 1, required: true });
   ask({
     title: `Add partitions to ${topic}`,
-    content: field("Partitions in all", total, `now ${number(now)}`),
+    content: field("Total partitions", total, `currently ${number(now)}`),
     verb: "Add",
     change: () =>
       addPartitions(topic, total.valueAsNumber).then(() => `${topic} has ${count(total.valueAsNumber, "partition")}.`),

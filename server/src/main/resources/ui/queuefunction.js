@@ -3,10 +3,10 @@
 import { get, post, put, remove } from './api.js';
 import { ask, reportDone, requireSame } from './dialog.js';
 import { button, card, checkbox, facts, field, h, textInput } from './dom.js';
-import { age, count, moment, number } from './format.js';
+import { age, count, moment } from './format.js';
 import { mayOnCluster } from './rights.js';
 
-const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused or lost', PAUSED: 'paused' };
+const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last invocation was refused or got no response', PAUSED: 'paused' };
 
 /** Returns the state of a queue's function with its last error, for a list. */
 export const functionState = ({ function: current }) => current && [
@@ -20,21 +20,21 @@ export function functionCard(queue, path, allowedOnTopic, after) {
   const mayControl = current && (maySet || allowedOnTopic.includes('ALTER'));
   const action = (label, route, report, key) => button(label, async () => {
     const answer = await post(`${path}:${route}`, {});
-    reportDone(route === 'pause' && answer.function.is_calling ? `${report} Calls that have begun still run.` : report);
+    reportDone(route === 'pause' && answer.function.is_calling ? `${report} Invocations that have already started are still running.` : report);
     await after();
   }, { 'data-key': key });
   return Boolean(current || maySet) && card(
     current ? facts([
       ['Function', current.function],
-      ['State', `${STATES[current.state]}${current.state === 'PAUSED' && current.is_calling ? ', but a call may still run' : ''}`],
-      ['Calls at once', `up to ${number(current.concurrency)}, each with up to ${count(current.batch_size, 'record')}`],
+      ['State', `${STATES[current.state]}${current.state === 'PAUSED' && current.is_calling ? ', but an invocation may still be running' : ''}`],
+      ['Concurrency', `up to ${count(current.concurrency, 'invocation')}, each with up to ${count(current.batch_size, 'record')}`],
       current.redrive_lag > 0 && ['Redrive', `${count(current.redrive_lag, 'dead letter')} left to check`],
       current.last_error && ['Last error',
         [`${moment(Date.parse(current.last_error_time))}: `, h('span', { class: 'problem error' }, current.last_error)]],
-    ]) : h('p', {}, 'This queue calls no function, so workers must ask for its records.'),
+    ]) : h('p', {}, 'This queue has no function, so workers must poll for its records.'),
     (maySet || mayControl) && h('div', { class: 'toolbar' },
       maySet && button(current ? 'Change function…' : 'Set function…', () => askToSet(queue, path, after)),
-      mayControl && current.state === 'WAITING' && action('Retry', 'resume', `${queue.group_id} tries again now.`),
+      mayControl && current.state === 'WAITING' && action('Retry', 'resume', `${queue.group_id} is retrying now.`),
       mayControl && (current.state === 'PAUSED'
         ? action('Resume', 'resume', `Resumed the function of ${queue.group_id}.`, 'pause')
         : action('Pause', 'pause', `Paused the function of ${queue.group_id}.`, 'pause')),
@@ -50,22 +50,22 @@ function askToSet(queue, path, after) {
   const decode = checkbox('Send JSON for records with a schema', { checked: current.decode });
   ask({
     title: `The function of ${queue.group_id}`,
-    content: [field('Function', target, 'The ARN of a Lambda function; on a laptop, a URL.'),
-      field('Calls at once', concurrency), field('Records in a call', batchSize), decode],
+    content: [field('Function', target, 'a Lambda ARN, or a URL on a local server'),
+      field('Concurrency', concurrency), field('Batch size', batchSize), decode],
     verb: 'Save',
     change: () => put(`${path}/function`, {
       function: target.value.trim(), concurrency: Number(concurrency.value), batch_size: Number(batchSize.value), decode: decode.control.checked,
-    }).then(() => (current.state === 'PAUSED' ? 'Saved. The function stays paused.' : `The queue ${queue.group_id} calls the function.`)),
+    }).then(() => (current.state === 'PAUSED' ? 'Saved. The function stays paused.' : `The queue ${queue.group_id} now invokes the function.`)),
     after,
   });
 }
 
 function askToRedrive(queue, path, after) {
-  const started = `The redrive has started. It sends only new letters from ${queue.topic_name}, if there are any.`;
-  const stayOpen = `A redrive closes no letter. They stay open for the queue ${queue.group_id} of ${queue.dead_letter_topic}, whose workers would handle them again.`;
+  const started = `The redrive has started. It sends only new dead letters from ${queue.topic_name}, if there are any.`;
+  const stayOpen = `A redrive does not acknowledge the dead letters. Workers of the queue ${queue.group_id} on ${queue.dead_letter_topic} would still receive them.`;
   ask({
     title: `Redrive the dead letters of ${queue.group_id}?`,
-    content: [h('p', {}, 'The function gets each dead letter of this queue that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
+    content: [h('p', {}, 'The function receives each dead letter of this queue that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
       h('p', {}, stayOpen)],
     verb: 'Redrive',
     change: () => post(`${path}:redrive`, {}).then(({ warning }) => `${warning ?? started} ${stayOpen}`),
@@ -76,7 +76,7 @@ function askToRedrive(queue, path, after) {
 function askToRemove(queue, path, after) {
   ask({
     title: `Remove the function of ${queue.group_id}?`,
-    content: h('p', {}, 'The function gets no more calls, and a redrive ends. The queue keeps its records.'),
+    content: h('p', {}, 'The function is no longer invoked, and a running redrive ends. The queue keeps its records.'),
     verb: 'Remove',
     isDangerous: true,
     change: async () => {

@@ -24,14 +24,14 @@ export async function showQueues(main, isCurrent) {
   const listing = new Listing({
     noun: 'queue',
     reload,
-    columns: ['Queue', 'Topic', ...['Lag', 'Held', 'Dead letters', 'Waiting'].map(numeric), 'Function'],
+    columns: ['Queue', 'Topic', ...['Lag', 'In flight', 'Dead letters', 'In backoff'].map(numeric), 'Function'],
     text: (each) => `${each.group_id} ${each.topic_name}`,
     cells: (each) => [link('queues', each.topic_name, each.group_id), link('topics', each.topic_name)],
     moreCells: async (each) => {
       const found = await get(pathOf(each));
       return [...[found.lag, found.held, found.dead_letters, found.waiting].map((value) => (value === null ? undefined : number(value))), functionState(found)];
     },
-    empty: `There are no queues${user ? ' that you may see' : ''}. In a queue, workers share the records of a topic; see "tidemark queues --help".`,
+    empty: `There are no queues${user ? ' that you have permission to see' : ''}. In a queue, workers share the records of a topic; see "tidemark queues --help".`,
   });
   redraw(main, title('Queues', { tools: mayCreateQueues() && button('New queue…', askToCreate) }), card(listing.element));
   await listing.show(names);
@@ -49,24 +49,24 @@ async function queueView(topic, group, refresh) {
   return [
     title(group, {
       up: ['queues', 'Queues'],
-      subtitle: `${count(queue.lag, 'record')} behind${queue.lag_seconds ? `, the next batch ${age(queue)} old` : ''}`,
+      subtitle: `${count(queue.lag, 'record')} behind${queue.lag_seconds ? `, and the next batch is ${age(queue)} old` : ''}`,
       tools: [
         button('Refresh', refresh),
-        onGroup.includes('ALTER_CONFIGS') && button('Change wait…', () => askForWait(queue, refresh)),
+        onGroup.includes('ALTER_CONFIGS') && button('Change retry backoff…', () => askForWait(queue, refresh)),
         may('READ') && button('Reset…', () => askForReset(asConsumer(queue), refresh)),
         may('DELETE') && button('Delete…', () => askToDelete(queue, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
     card(facts([
       ['Topic', link('topics', topic)],
-      ['Held by workers', count(queue.held, 'record')],
-      ['Waiting for a retry', count(queue.waiting, 'record')],
-      ['Wait after a failure', queue.retry_backoff_ms ? `${duration(queue.retry_backoff_ms)}, doubled each time` : 'none, so a short outage can use up all deliveries'],
+      ['In flight', count(queue.held, 'record')],
+      ['In backoff', count(queue.waiting, 'record')],
+      ['Retry backoff', queue.retry_backoff_ms ? `${duration(queue.retry_backoff_ms)}, doubled after each failure` : 'none, so a short outage can use up all delivery attempts'],
       ['Dead letters', deadLetters(queue)],
-      dead > 0 && ['Waiting for a dead letter', `${count(dead, 'record')}. If this stays, the dead-letter topic refuses letters, and the log says why.`],
-      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before they were finished`],
+      dead > 0 && ['Dead letters not yet written', `${count(dead, 'record')}. If this persists, the dead-letter topic is rejecting them, and Tidemark logs the reason.`],
+      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before they were acknowledged`],
     ]), !may('READ') && lacking('READ', 'group and the topic', 'A reset')),
     functionCard(queue, pathOf(queue), onTopic, refresh),
-    card(table([PARTITION, ...['First unfinished', 'Lag', 'Held', 'Waiting', 'Age'].map(numeric)],
+    card(table([PARTITION, ...['Start offset', 'Lag', 'In flight', 'In backoff', 'Age'].map(numeric)],
       queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held, each.waiting].map(number), age(each)])),
       queue.lag > 0 && h('p', { class: 'caption' }, AGE_NOTE))];
 }
@@ -74,14 +74,14 @@ async function queueView(topic, group, refresh) {
 /** Returns the state, the lag and the button of a queue, for the list of a topic's consumers. `selectedTime` is a function. */
 export async function queueCells(name, allowedOnTopic, after, selectedTime) {
   const [queue, onGroup] = await Promise.all([get(pathOf(name)), groupRights(name.group_id)]);
-  return [[`${number(queue.held)} held`, queue.function && [', function ', functionState(queue)]], count(queue.lag, 'record'), onGroup.includes('READ') && allowedOnTopic.includes('READ')
+  return [[`${number(queue.held)} in flight`, queue.function && [', function ', functionState(queue)]], count(queue.lag, 'record'), onGroup.includes('READ') && allowedOnTopic.includes('READ')
     && button('Reset…', () => askForReset(asConsumer(queue), after, selectedTime()), { 'aria-label': `Reset ${queue.group_id}, the queue` })];
 }
 
 /** The topic may not exist before its first dead letter. The count is null if the user may not see it. */
 function deadLetters({ dead_letter_topic: topic, dead_letters: letters }) {
   if (!topic) {
-    return 'off, so a record that is given up is just finished';
+    return 'off, so a record that is rejected or reaches the delivery limit is skipped';
   }
   return letters ? [`${number(letters)} in `, link('topics', topic)] : `${letters === 0 ? 'none ' : ''}in ${topic}`;
 }
@@ -93,7 +93,7 @@ function asConsumer(queue) {
     topic: queue.topic_name,
     // Right for each isolation level: a queue that is moved to the last stable offset skips no committed record.
     isolation: 'read_committed',
-    caveat: 'All locks end. Finished records after the first unfinished one can come again, and are not counted.',
+    caveat: 'All locks are released. Acknowledged records after the first unacknowledged one can be redelivered, and are not counted.',
     positions: async () => (await get(path)).partitions.map((each) => ({ partition: each.partition_id, next: each.start_offset, lag: each.lag })),
     move: (targets) => seekEach(path, targets),
   };
@@ -102,22 +102,22 @@ function asConsumer(queue) {
 function askForWait(queue, after) {
   const seconds = h('input', { type: 'number', min: 0, max: 900, step: 0.001, required: true, value: queue.retry_backoff_ms / 1000 });
   ask({
-    title: `Change the wait of ${queue.group_id}`,
+    title: `Change the retry backoff of ${queue.group_id}`,
     content: [
-      h('p', {}, 'A released record waits before its next delivery. The wait doubles each time, up to 15 minutes. It holds for all queues of the group.'),
-      field('First wait', seconds, 'in seconds')],
+      h('p', {}, 'A released record waits before its next delivery. The backoff doubles each time, up to 15 minutes. It applies to all queues of the group.'),
+      field('Initial backoff', seconds, 'in seconds')],
     verb: 'Change',
     change: () => post(`/groups/${segment(queue.group_id)}/configs:alter`,
       { data: [{ name: 'tidemark.retry.backoff.ms', value: String(Math.round(seconds.value * 1000)) }] })
-      .then(() => `Changed the wait of ${queue.group_id}.`),
+      .then(() => `Changed the retry backoff of ${queue.group_id}.`),
     after,
   });
 }
 
 async function askToCreate() {
   const { topic, name, start, fields } = await consumerFields('READ');
-  const letters = checkbox('Keep records that are given up as dead letters', { checked: true });
-  const waits = checkbox('Wait before a failed record comes again', { checked: true });
+  const letters = checkbox('Send failed records to a dead-letter topic', { checked: true });
+  const waits = checkbox('Back off before redelivering a failed record', { checked: true });
   const kept = h('div', { class: 'effect', role: 'status' });
   let shown = {};
 
@@ -133,7 +133,7 @@ async function askToCreate() {
       const own = [found.letters !== undefined && lettersText(found.letters), found.wait !== undefined && waitText(Number(found.wait))].filter(Boolean);
       redraw(kept, own.length > 0 && `The group ${group} has these settings for all its queues, and keeps them: ${own.join(', and ')}.`,
         found.letters && ' If it has a queue on another topic, this one gets its own dead-letter topic with that prefix.',
-        found.isUnknown && 'You may not see the configs of this group. If it has these settings already, it keeps its own.');
+        found.isUnknown && 'You do not have permission to see the configs of this group. If it already has these settings, it keeps them.');
     }
     return isNew;
   }
@@ -147,13 +147,13 @@ async function askToCreate() {
       const group = name.value.trim();
       const path = pathOf({ topic_name: topic.value, group_id: group });
       if (!(await Promise.all([topicRights(topic.value), groupRights(group)])).every((allowed) => allowed.includes('READ'))) {
-        throw new Error('This needs the permission READ on the topic, and on the group with the name of the queue.');
+        throw new Error('This requires the READ permission on the topic, and on the group that has the name of the queue.');
       }
       if (await getIfKnown(path)) {
-        throw new Error('This topic has a queue with this name already.');
+        throw new Error('This topic already has a queue with this name.');
       }
       if (await showGroup()) {
-        throw new Error('The group has other settings than the form has shown. Read them, and then confirm.');
+        throw new Error('The settings of the group differ from those that the form showed. Review them, and then confirm again.');
       }
       const queue = await put(path, { start: start.value, dead_letters: letters.control.checked, retry_backoff_ms: waits.control.checked ? 10_000 : 0 });
       return `Created the queue ${group}, with ${lettersText(queue.dead_letter_topic)}, and ${waitText(queue.retry_backoff_ms)}.`;
@@ -163,7 +163,7 @@ async function askToCreate() {
 }
 
 const lettersText = (topic) => (topic ? `dead letters in ${topic}` : 'no dead letters');
-const waitText = (ms) => `${ms ? `a wait of ${duration(ms)}` : 'no wait'} after a failure`;
+const waitText = (ms) => (ms ? `a retry backoff of ${duration(ms)}` : 'no retry backoff');
 
 /** Returns the dead-letter topic and the wait of a group, if it has set them. */
 async function settingsOf(group) {
@@ -180,7 +180,7 @@ function askToDelete(queue, idOfTopic, refresh) {
   const identity = (id, each) => [id, each.function?.function, each.dead_letter_topic];
   ask({
     title: `Delete the queue ${queue.group_id}?`,
-    content: h('p', {}, 'Its workers get no more records, and its position is lost. The records and the dead letters stay.'),
+    content: h('p', {}, 'Its workers receive no more records, and its position is lost. The records and the dead letters are kept.'),
     verb: 'Delete',
     isDangerous: true,
     change: async () => {

@@ -62,7 +62,7 @@ export class RecordTable {
     this.partition = h('select', { 'aria-label': 'Partition', hidden: true, change: () => go({ partition: numberIn(this.partition) }) },
       h('option', { value: '' }, 'All partitions'));
     this.offset = h('input', {
-      type: 'number', min: 0, max: 999_999_999_999_999, placeholder: 'Offset', 'aria-label': 'Begin at offset',
+      type: 'number', min: 0, max: 999_999_999_999_999, placeholder: 'Offset', 'aria-label': 'Start at offset',
       change: () => this.offset.reportValidity() && go({ offset: numberIn(this.offset) }),
     });
     this.followButton = h('button', { type: 'button', class: 'quiet-button', 'data-key': 'follow', click: () => go({ live: !this.view.live }) });
@@ -221,7 +221,7 @@ export class RecordTable {
     this.remainder.hidden = !bytes;
     this.left.textContent = leftTo('search', bytes);
     if (bytes > LARGE_SEARCH_BYTES && !this.offer.firstChild) {
-      this.offer.append(` This command searches with many requests at once${WITH_LOGIN}:`, h('code', {}, readCommand(this.topic, this.source.query)));
+      this.offer.append(` This command searches with parallel requests${WITH_LOGIN}:`, h('code', {}, readCommand(this.topic, this.source.query)));
     }
   }
 
@@ -262,8 +262,8 @@ export class RecordTable {
         }
         this.search.answered(!this.shown);
         this.more.hidden = isLast;
-        this.more.textContent = isFull ? 'Show more' : 'Search further';
-        this.status.textContent = isLast && !this.shown && !this.uncompared && !this.lost ? 'No records here.' : found;
+        this.more.textContent = isFull ? 'Show more' : 'Continue search';
+        this.status.textContent = isLast && !this.shown && !this.uncompared && !this.lost ? 'No records found.' : found;
         if (!before && isSearch(this.scene.filter)) {
           await this.#showHints(this.shown > 0, signal);
         }

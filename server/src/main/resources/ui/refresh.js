@@ -67,7 +67,7 @@ export class AutoRefresh {
       return;
     }
     if (getSelection()?.isCollapsed === false) {
-      this.#show("Updates wait while text is selected.");
+      this.#show("Updates are paused while text is selected.");
       return;
     }
     try {

@@ -76,7 +76,7 @@ function conditionsText(conditions) {
       where,
       search && `the text ${JSON.stringify(search)}`,
       regex && `the regular expression ${regex}`,
-      exclude && `none of the texts ${Array.isArray(exclude) ? JSON.stringify(exclude) : exclude}`,
+      exclude && `the exclusion of ${Array.isArray(exclude) ? JSON.stringify(exclude) : exclude}`,
     ]
       .filter(Boolean)
       .join(", and ") || "no conditions"
@@ -109,8 +109,8 @@ function selectionFields(view) {
     { open: hasOptions },
     h("summary", {}, "More search options"),
     h("div", { class: "field" }, ignoreCase, onlyText, regex),
-    field("Exclude", exclude, "a text"),
-    h("div", { class: "pair" }, field("Parse pattern", parse, undefined), field("Decimal mark", mark, undefined)),
+    field("Exclude", exclude, "text to exclude"),
+    h("div", { class: "pair" }, field("Parse pattern", parse, undefined), field("Decimal separator", mark, undefined)),
   );
   return {
     content: [
@@ -157,7 +157,7 @@ function timeIn(input) {
 async function planOf(topic, view, signal) {
   const { from = 0, to } = view;
   if (to !== undefined && to <= from) {
-    throw new Error("To is the first time that is left out, so it must be after From.");
+    throw new Error("To is exclusive, so it must be after From.");
   }
   const { reading, filter } = await readScene(topic, view, { partitions: [], signal });
   if (reading.refusal) {
@@ -174,7 +174,7 @@ async function planOf(topic, view, signal) {
 /** @type {(plan: Plan, owner: Owner) => unknown[]} */
 function effectOf({ records, uncompared, isHeldBack, to }, { filters }) {
   const notes = [
-    filters.length > 0 && "The function gets only those that pass the filters of the subscription.",
+    filters.length > 0 && "The function receives only those that match the subscription's filters.",
     isHeldBack && "An open transaction holds back further records, which are not counted. The replay waits for them.",
     to !== undefined && to > Date.now() && "Records that arrive after the start are not replayed.",
   ];
@@ -192,7 +192,7 @@ function selectsSame({ from, to = null, filter }, range) {
 }
 
 /**
- * Opens the form. On the page of a topic, it begins with the selection of the time line and the search box.
+ * Opens the form. On the page of a topic, it begins with the selection of the timeline and the search box.
  *
  * @param {Owner} owner
  * @param {string} path that of the owner
@@ -213,7 +213,7 @@ export async function askToReplay(owner, path, after) {
       h(
         "p",
         {},
-        "The function gets these records again, each with the header tidemark-replay. The subscription keeps its position.",
+        "The function receives these records again, each with the header tidemark-replay. The subscription keeps its position.",
       ),
       view.partition !== undefined &&
         h("p", {}, `A replay covers all partitions, and not only partition ${view.partition}.`),
@@ -276,13 +276,13 @@ export async function askToReplay(owner, path, after) {
       h(
         "strong",
         {},
-        isSame ? "This replay already exists." : `A replay ${rangeText(unfinished.replay)} has not ended.`,
+        isSame ? "This replay already exists." : `A replay ${rangeText(unfinished.replay)} has not finished.`,
       ),
       h("small", {}, `It is ${replayText(unfinished)}.`),
       h(
         "small",
         {},
-        isSame ? "Restart sends all its records from the beginning." : "Replace ends it, and starts the new one.",
+        isSame ? "Restart sends all its records from the beginning." : "Replace cancels it, and starts the new one.",
       ),
       unfinished.state === "PAUSED" && button("Resume it", resume, undefined),
     );
@@ -301,7 +301,7 @@ export async function askToReplay(owner, path, after) {
     unfinished = await findUnfinished();
     if (unfinished && unfinished.replay.mark !== shown?.replay.mark) {
       drawChoices();
-      throw new Error("Somebody has started a replay meanwhile. Read about it above, and then confirm.");
+      throw new Error("Another replay has been started in the meantime. Review it above, and then confirm again.");
     }
     const body = {
       from: iso(from),

@@ -6,7 +6,7 @@ import { field, h, options, redraw } from './dom.js';
 import { count, fromInput, number, offsetsBetween, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
 import { readAddress } from './view.js';
 
-const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset: 'An offset' };
+const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'Timestamp', offset: 'Offset' };
 
 /**
  * @typedef {object} Consumer
@@ -38,7 +38,7 @@ export function askForReset(consumer, after, selectedTime) {
   const confirm = ask({
     title: `Reset ${consumer.name} in ${consumer.topic}`,
     content: h('div', { input: preview },
-      h('div', { class: 'pair' }, field('Continue at', target), field('Partition', partition)), timeField, offsetField, effect),
+      h('div', { class: 'pair' }, field('Move to', target), field('Partition', partition)), timeField, offsetField, effect),
     verb: 'Reset',
     change,
     after,
@@ -50,7 +50,7 @@ export function askForReset(consumer, after, selectedTime) {
     const now = effectsOf(await stateOf(consumer), shown.map((move) => move.target));
     if (now.some((move, i) => move.skipped && move.next < shown[i].next)) {
       await preview();
-      throw new Error(`Somebody has moved ${consumer.name} back. Read the effect again, and then confirm.`);
+      throw new Error(`${consumer.name} has been moved back in the meantime. Review the preview, and then confirm again.`);
     }
     const due = now.filter((move) => !(isLatest && move.repeated && !move.isBeyondEnd));
     // A position beyond the end is left from before a restore, and must go back.
@@ -60,7 +60,7 @@ export function askForReset(consumer, after, selectedTime) {
     const moved = due.filter((_, i) => !reached[i]?.skipped);
     const passed = now.length - moved.length;
     return [moved.length > 0 && `Moved ${consumer.name}. ${sentence(moved)}`,
-      passed > 0 && `In ${count(passed, 'partition')}, ${consumer.name} had passed that end meanwhile, and was not moved.`].filter(Boolean).join(' ');
+      passed > 0 && `In ${count(passed, 'partition')}, ${consumer.name} had already passed that offset, and was not moved.`].filter(Boolean).join(' ');
   }
 
   async function preview() {
@@ -158,7 +158,7 @@ function checkedOffset(ranges, text) {
   // The page shows offsets with separators of thousands, so users copy them like that.
   const offset = Number(text.replace(/\D/g, ''));
   if (!(/^\d+$/.test(text) || text === number(offset)) || offset < start || offset > end) {
-    throw new Error(`Give an offset from ${number(start)} to ${number(end)}.`);
+    throw new Error(`Enter an offset from ${number(start)} to ${number(end)}.`);
   }
   return offset;
 }
@@ -166,11 +166,11 @@ function checkedOffset(ranges, text) {
 function sentence(moves) {
   const [skipped, repeated] = ['skipped', 'repeated'].map((kind) => sum(moves, kind));
   const effects = [skipped && `skips ${count(skipped, 'record')}`, repeated && `reads ${count(repeated, 'record')} again`];
-  return `It ${effects.filter(Boolean).join(' and ') || 'skips no record, and reads none again'}.`;
+  return `It ${effects.filter(Boolean).join(' and ') || 'neither skips nor rereads any records'}.`;
 }
 
 function caveats(moves) {
   const withoutPosition = moves.filter((move) => move.isNew).length;
-  return ['Counted from offsets, so with transaction markers and compacted records.',
-    withoutPosition > 0 && ` In ${count(withoutPosition, 'partition')} without a position, the count begins at the first record.`];
+  return ['The counts are based on offsets, so they include transaction markers and records that compaction has removed.',
+    withoutPosition > 0 && ` In ${count(withoutPosition, 'partition')} without a committed offset, the count starts at the first record.`];
 }

@@ -30,4 +30,4 @@ export const groupRights = async (group) => (await rightsFor({ group_id: group }
 
 /** Returns the note that stands in place of something that the user may not see or do. */
 export const lacking = (operation, resource = 'topic', what = 'This') =>
-  h('p', { class: 'caption lacking' }, `${what} needs the permission ${operation} on the ${resource}. An admin can grant it.`);
+  h('p', { class: 'caption lacking' }, `${what} requires the ${operation} permission on the ${resource}. An admin can grant it.`);

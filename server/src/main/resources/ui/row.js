@@ -30,9 +30,9 @@ export function recordRow(topic, record, { view, partitions, filter: search }, {
   const time = iso(record.timestamp);
   const isInColumns = paths.length > 0 && hasColumns(record);
   const mark = record.aborted ? badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.')
-    : record.isHeldBack && badge('held back', 'It is in or behind an open transaction. Readers with read_committed do not see it yet.');
+    : record.isHeldBack && badge('held back', 'It belongs to an open transaction, or was written after one began. Readers with read_committed do not see it yet.');
   return h('tr', { class: record.aborted && 'aborted' },
-    h('td', { class: 'time' }, h('button', { type: 'button', class: 'opener opens', 'aria-label': 'Whole record', title: time, 'aria-expanded': 'false' }),
+    h('td', { class: 'time' }, h('button', { type: 'button', class: 'opener opens', 'aria-label': 'Full record', title: time, 'aria-expanded': 'false' }),
       time ? h('time', { datetime: time, title: time }, moment(record.timestamp), offsetNearChange(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
     h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search, view))),

@@ -33,10 +33,10 @@ import { iso } from "./format.js";
  * @property {() => void} [close] ends all requests
  */
 
-const NEEDS_CASE = "Ignore case goes neither with != nor with key=. Turn it off, and name each spelling.";
+const NEEDS_CASE = "Ignore case cannot be combined with != or key=. Turn it off, and list each spelling.";
 const ONLY_POINT =
-  "In a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000.";
-const OUT_OF_ORDER = 'The selected time ends before it begins. Correct it, or choose "All times".';
+  "In a condition, a point is always the decimal separator. Write thousands as 1200, and a fraction as 1.2 or 1.2000.";
+const OUT_OF_ORDER = 'The time range ends before it starts. Correct it, or choose "All times".';
 
 /** The end offsets of more partitions would not fit into the URL of a histogram on AWS. */
 const MAX_PARTITIONS_WITH_ENDS = 200;

@@ -29,11 +29,11 @@ export async function showSubjects(main, isCurrent) {
   }
   const listing = new Listing({
     noun: 'subject',
-    columns: ['Subject', 'Type', numeric('Version'), numeric('Id')],
+    columns: ['Subject', 'Type', numeric('Version'), numeric('ID')],
     text: (subject) => subject,
     cells: (subject) => [link('schemas', subject)],
     moreCells: (subject) => getVersion(subject, 'latest').then((latest) => [TYPES[latest.schemaType], latest.version, latest.id]),
-    empty: `There are no schemas${user ? ' that you may see' : ''}. Register one with "tidemark schemas register", or give a Kafka client ${location.origin} as its schema registry.`,
+    empty: `There are no schemas${user ? ' that you have permission to see' : ''}. Register one with "tidemark schemas register", or use ${location.origin} as the schema registry URL of a Kafka client.`,
   });
   redraw(main, title('Schemas', { tools: mayRegisterSchemas() && button('Register schema…', () => askToRegister()) }), h('section', { class: 'card subjects' }, listing.element));
   await listing.show(subjects);
@@ -89,11 +89,11 @@ function askToRegister(base, refresh) {
     verb: 'Register',
     change: async () => {
       if (!(await mayRegister(name()))) {
-        throw new Error('This needs the permission WRITE on the topic of the subject.');
+        throw new Error('This requires the WRITE permission on the topic of the subject.');
       }
       const { id } = await postAtRoot(`/subjects/${segment(name())}/versions`,
         { schemaType: type.value, schema: schema.value, references: base?.references });
-      return `The subject ${name()} has this schema, with the id ${id}.`;
+      return `The subject ${name()} has this schema, with the ID ${id}.`;
     },
     after: () => (location.hash === subjectLink(name()) ? refresh() : (location.hash = subjectLink(name()))),
   });
@@ -110,7 +110,7 @@ function versionFacts(version) {
   const references = (version.references ?? []).map((reference) => h('div', {}, `${reference.name}: `,
     h('a', { href: subjectLink(reference.subject, { version: reference.version }) }, `${reference.subject}, version ${reference.version}`)));
   return facts([
-    ['Id', version.id],
+    ['ID', version.id],
     ['GUID', version.guid],
     version.deleted && ['State', 'Soft-deleted'],
     references.length > 0 && ['References', references],

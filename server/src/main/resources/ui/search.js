@@ -15,7 +15,7 @@ import { TextList } from "./textlist.js";
  */
 
 const TYPING_PAUSE_MS = 250;
-export const MARKS = { "": "not named", point: "point: 1,200.5", comma: "comma: 1.200,5" };
+export const MARKS = { "": "not set", point: "point: 1,200.5", comma: "comma: 1.200,5" };
 
 /**
  * Returns the control for the formats of log lines.
@@ -23,7 +23,7 @@ export const MARKS = { "": "not named", point: "point: 1,200.5", comma: "comma: 
  * @param {Go} go
  */
 export const parsePatterns = (go) =>
-  new TextList("Parse pattern", ["<_> took <ms> ms", "Else: json, logfmt, none…"], (parse) => go({ parse }));
+  new TextList("Parse pattern", ["<_> took <ms> ms", "Fallback: json, logfmt, none…"], (parse) => go({ parse }));
 
 /** The search box of the records, with its options. A line below it says what it has taken as conditions. */
 export class SearchBox {
@@ -59,7 +59,7 @@ export class SearchBox {
     this.ignoreCase = flag("Ignore case", "ignore_case");
     this.onlyText = flag("Search for this as text", "only_text");
     this.regex = flag("Regular expression", "regex");
-    this.exclude = new TextList("Exclude", ["/health", "Another text"], (exclude) => go({ exclude }));
+    this.exclude = new TextList("Exclude", ["/health", "More text to exclude"], (exclude) => go({ exclude }));
     this.parse = parsePatterns(go);
     this.more = h(
       "div",
@@ -76,12 +76,12 @@ export class SearchBox {
     this.offer = h("div");
     this.hint = h("div", { class: "toolbar conditions", hidden: true }, this.reading, this.onlyText);
     this.example = h("span", { class: "problem" });
-    this.mark = h("select", { "aria-label": "Decimal mark", change: () => this.#readMark() }, options(MARKS));
+    this.mark = h("select", { "aria-label": "Decimal separator", change: () => this.#readMark() }, options(MARKS));
     this.uncompared = h(
       "div",
       { class: "toolbar conditions uncompared", hidden: true },
       this.example,
-      h("label", {}, "Decimal mark ", this.mark),
+      h("label", {}, "Decimal separator ", this.mark),
     );
   }
 
@@ -159,7 +159,7 @@ export class SearchBox {
   }
 
   /**
-   * Asks for the decimal mark if a read has failed without one. Without an error, it stops asking.
+   * Asks for the decimal separator if a read has failed without one. Without an error, it stops asking.
    *
    * @param {{errorName?: string} | undefined} error
    * @param {Source} source
@@ -170,17 +170,17 @@ export class SearchBox {
   }
 
   /**
-   * A hint about a number may ask for the decimal mark.
+   * A hint about a number may ask for the decimal separator.
    *
    * @param {string[]} hints
    */
   hinted(hints) {
-    this.#hasHint = hints.some((hint) => /decimal mark|it cannot compare/.test(hint));
+    this.#hasHint = hints.some((hint) => /decimal separator|it cannot compare/.test(hint));
     this.#drawUncompared();
   }
 
   /**
-   * Shows a value that the API could not compare, and offers the decimal mark.
+   * Shows a value that the API could not compare, and offers the decimal separator.
    *
    * @param {Source} source
    * @param {Example | undefined} example
@@ -192,7 +192,7 @@ export class SearchBox {
 
   #drawUncompared() {
     const example = this.#examples.table ?? this.#examples.timeline;
-    this.example.textContent = example ? `Records are left out, because ${causeOf(example)}` : "";
+    this.example.textContent = example ? `Some records were skipped, because ${causeOf(example)}` : "";
     const mayHelp =
       example?.expected === "number" ||
       Object.values(this.#needsMark).includes(true) ||
@@ -209,7 +209,7 @@ const isUnparsed = (example) => example.expected === "fields";
 /** @type {(example: Example) => string} */
 const causeOf = (example) =>
   isUnparsed(example)
-    ? `a text that might match could not be parsed, such as ${quoted(example.value)}. Give a parse pattern under "More".`
+    ? `a log line that might match could not be parsed, such as ${quoted(example.value)}. Enter a parse pattern under "More".`
     : `a value could not be compared, such as ${quoted(example.value)} in ${nameOf(example.field)}.`;
 
 /**

@@ -47,7 +47,7 @@ function keyIndex(partitions) {
   const sum = (name) => partitions.reduce((total, partition) => total + (partition.key_index?.[name] ?? 0), 0);
   const counts = ['indexed', 'missing', 'recent'].filter(sum).map((name) => `${number(sum(name))} ${name}`).join(', ');
   return [sum('missing') ? 'not complete yet.' : 'up to date.', counts && `Offsets: ${counts}.`,
-    sum('recent') && 'Maintenance adds recent ones when it merges them.'].filter(Boolean).join(' ');
+    sum('recent') && 'Maintenance indexes recent records when it merges them into segments.'].filter(Boolean).join(' ');
 }
 
 /**
@@ -75,10 +75,10 @@ export function settingsPanel(topic, partitions, allowed, configs, after, showsD
   const others = configs.filter((config) => !isProminent(config));
   return [
     h('p', {}, `Retention: ${retention(configs)}.`, ' ',
-      h('span', { class: 'quiet' }, 'The age of a record counts from its timestamp.')),
+      h('span', { class: 'quiet' }, 'The age of a record is based on its timestamp.')),
     h('p', {}, `Key index: ${keyIndex(partitions)}`),
     configTable(configs.filter(isProminent)),
-    h('details', { open: showsDefaults }, h('summary', {}, `${others.length} more with their defaults`), configTable(others)),
+    h('details', { open: showsDefaults }, h('summary', {}, `${others.length} more with default values`), configTable(others)),
     !mayEdit && lacking('ALTER_CONFIGS', 'topic', 'A change'),
     deletion,
   ];

@@ -62,7 +62,7 @@ export class StatsForm {
       }),
       by: textInput({ ...sets("by", "Bucket width"), size: 6, placeholder: "None", list: "stats-widths" }),
       digits: h("input", { type: "number", min: 1, max: 17, placeholder: "All", change: () => this.#readDigits() }),
-      decimal_mark: h("select", sets("decimal_mark", "Decimal mark of the sums"), options(MARKS)),
+      decimal_mark: h("select", sets("decimal_mark", "Decimal separator of the aggregation"), options(MARKS)),
     };
     const controls = this.#controls;
     /** @type {HTMLElement} */
@@ -75,7 +75,7 @@ export class StatsForm {
       labelled("Group by", controls.group_by),
       labelled("Bucket width", controls.by),
       labelled("Significant digits", controls.digits),
-      labelled("Decimal mark", controls.decimal_mark),
+      labelled("Decimal separator", controls.decimal_mark),
       this.#parse.element,
       this.#fieldNames,
       h(
@@ -139,7 +139,7 @@ export class StatsForm {
     const input = this.#controls.percentiles;
     const percents = input.value.split(/[\s,]+/).filter(Boolean);
     const stats = percents.map((percent) => `p${percent.replace(/^p|%$/gi, "")}`).join();
-    input.setCustomValidity(isResult(stats) ? "" : "Type up to five numbers from 0 to 100, such as 50, 99.9.");
+    input.setCustomValidity(isResult(stats) ? "" : "Enter up to five numbers from 0 to 100, such as 50, 99.9.");
     if (input.reportValidity()) {
       this.#go({ stats });
     }

@@ -13,7 +13,7 @@ import { hasServer, lacking, mayOnCluster, topicRights } from './rights.js';
 import { consumerFields } from './topics.js';
 
 const MAX_REPLAYED_NAME = 57;
-const FUNCTION_HINT = 'its ARN; on a local server, a URL';
+const FUNCTION_HINT = 'a Lambda ARN, or a URL on a local server';
 const pathOf = (subscription) => `${topicPath(subscription.topic_name)}/subscriptions/${segment(subscription.subscription_name)}`;
 const mayControl = (allowedOnTopic) => allowedOnTopic.includes('ALTER') || mayOnCluster('ALTER');
 const errorText = (error) => (error ? h('span', { class: 'problem error' }, error) : undefined);
@@ -48,7 +48,7 @@ export async function showSubscriptions(main, isCurrent) {
       const { pending_dead_letters: pending } = found;
       return [stateText(found), lagText(found), pending === undefined ? undefined : number(pending), lastError(found)];
     },
-    empty: `There are no subscriptions${user ? ' that you may see' : ''}. A subscription sends the records of a topic to your function; see "tidemark subscriptions --help".`,
+    empty: `There are no subscriptions${user ? ' that you have permission to see' : ''}. A subscription sends the records of a topic to your function; see "tidemark subscriptions --help".`,
   });
   redraw(main, title('Subscriptions', { tools: mayOnCluster('ALTER') && button('New subscription…', askToCreate) }), card(listing.element));
   await listing.show(names);
@@ -89,7 +89,7 @@ async function subscriptionView(names, refresh) {
   return [
     title(name, {
       up: ['subscriptions', 'Subscriptions'],
-      subtitle: [stateText(subscription), subscription.is_calling && ', but a call still runs',
+      subtitle: [stateText(subscription), subscription.is_calling && ', but an invocation is still running',
         !subscription.replay && ` · ${lagText(subscription)} behind`, Boolean(subscription.redrive?.last_error) && ' · its redrive is stuck'],
       tools: [
         button('Refresh', refresh),
@@ -100,8 +100,8 @@ async function subscriptionView(names, refresh) {
         mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription, idOfTopic, refresh), { class: 'quiet-button problem' })],
     }),
     card(facts([
-      subscription.reason && ['Why it waits', h('span', { class: 'problem' }, subscription.reason)],
-      retries.length > 0 && ['Next try', `not before ${moment(Math.min(...retries))}`],
+      subscription.reason && ['Reason for waiting', h('span', { class: 'problem' }, subscription.reason)],
+      retries.length > 0 && ['Next attempt', `not before ${moment(Math.min(...retries))}`],
       ['Topic', link('topics', topic)],
       subscription.replay && ['Replay of', [subscriptionLink(owner), `, ${rangeText(subscription.replay)}`]],
       ['Function', subscription.function],
@@ -109,15 +109,15 @@ async function subscriptionView(names, refresh) {
       ['Batch window', subscription.batch_window_ms ? `${number(subscription.batch_window_ms)} ms` : 'none'],
       ['Filters', subscription.filters.length
         ? subscription.filters.map((pattern) => h('div', {}, h('code', {}, JSON.stringify(pattern))))
-        : `none${subscription.replay ? '' : ', so the function gets every record'}`],
-      ['Tries', number(subscription.tries)],
+        : `none${subscription.replay ? '' : ', so the function receives every record'}`],
+      ['Maximum attempts', number(subscription.tries)],
       ...(subscription.replay && subscription.dead_letters
         ? [['Dead letters', [`${number(sum(partitions, 'dead_letters'))} from this replay, in `, mayReadLetters ? link('topics', letters) : letters]]]
         : deadLetterFacts(subscription, mayReadLetters)),
       replay?.replay && ['Replay', [h('a', { href: subscriptionLink(replay).hash }, replayText(replay)), `; ${rangeText(replay.replay)}`, replay.state !== 'DONE' && lastError(replay)]],
-      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
+      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before they were delivered`],
     ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset, replay or redrive')),
-    card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries'].map(numeric), 'Last error'],
+    card(table([PARTITION, 'State', ...['Next offset', 'Lag', 'Failed attempts'].map(numeric), 'Last error'],
       partitions.map((each) => [each.partition_id, each.state === 'DONE' ? 'ended' : words(each.state),
         ...[each.next_offset, each.lag, each.tries].map(number), errorText(each.last_error) ?? '–'])),
       sum(partitions, 'lag') > 0 && h('p', { class: 'caption' }, AGE_NOTE))];
@@ -132,11 +132,11 @@ export function subscriptionButtons(subscription, allowedOnTopic, after, selecte
   const { subscription_name: name, state, redrive } = subscription;
   const action = (label, route, report, key) => button(label, async () => {
     const answer = await post(`${pathOf(subscription)}:${route}`, {});
-    reportDone(answer.is_calling ? `${name} starts no more calls, but one still runs.` : report);
+    reportDone(answer.is_calling ? `Paused ${name}, but an invocation is still running.` : report);
     await after();
   }, { 'aria-label': `${label} ${name}`, 'data-key': key });
   return mayControl(allowedOnTopic) && state !== 'DONE' && [
-    state !== 'PAUSED' && lastError(subscription) && action('Retry', 'resume', `${name} tries again now.`),
+    state !== 'PAUSED' && lastError(subscription) && action('Retry', 'resume', `${name} is retrying now.`),
     state === 'PAUSED' ? action('Resume', 'resume', `Resumed ${name}.`, name) : action('Pause', 'pause', `Paused ${name}.`, name),
     // A redrive that is started during a pause runs anyway. Another pause stops it.
     state === 'PAUSED' && ['ACTIVE', 'WAITING'].includes(redrive?.state) && action('Pause redrive', 'pause', `Paused the redrive of ${name}.`),
@@ -170,7 +170,7 @@ async function askToCreate() {
       const body = `${settings.slice(0, -1)},"filters":${checkedList(filters.value.trim() || '[]')}}`;
       // A PUT would change it.
       if (await getIfKnown(pathOf(names()))) {
-        throw new Error('This topic has a subscription with this name already.');
+        throw new Error('This topic already has a subscription with this name.');
       }
       return `Created the subscription ${(await put(pathOf(names()), body)).subscription_name}.`;
     },
@@ -187,7 +187,7 @@ function checkedList(text) {
   } catch {
     // The error below says more than that of the parser.
   }
-  throw new Error('The filters must be a JSON list, such as [{"value":{"type":["paid"]}}].');
+  throw new Error('The filters must be a JSON array, such as [{"value":{"type":["paid"]}}].');
 }
 
 function askForFunction(subscription, after) {
@@ -195,7 +195,7 @@ function askForFunction(subscription, after) {
   const target = textInput({ required: true, value: subscription.function });
   ask({
     title: `Change the function of ${name}`,
-    content: [h('p', {}, 'The subscription keeps its position and its other settings. Its replay and its redrive call the new function too.'),
+    content: [h('p', {}, 'The subscription keeps its position and its other settings. Its replay and its redrive also invoke the new function.'),
       field('Function', target, FUNCTION_HINT)],
     verb: 'Save',
     change: async () => {
@@ -217,8 +217,8 @@ function askToDelete(subscription, idOfTopic, refresh) {
     title: `Delete the subscription ${name}?`,
     content: h('p', {}, subscription.replay
       ? 'The replay ends, and its subscription continues.'
-      : 'Its function gets no more records, not even from a redrive or a replay, and its position is lost. Its dead letters stay.',
-    subscription.redrive && ' A new subscription with this name would redrive all of them, including those that are handled.'),
+      : 'Its function receives no more records, not even from a redrive or a replay, and its position is lost. Its dead letters are kept.',
+    subscription.redrive && ' A new subscription with this name would redrive all of them, including those that were already redriven.'),
     verb: 'Delete',
     isDangerous: true,
     change: async () => {

@@ -12,7 +12,7 @@ const STATES = {
   ACTIVE: 'Active',
   PAUSED: 'Paused',
   BLOCKED: 'Blocked',
-  TOPIC_DELETED: 'Its topic is deleted',
+  TOPIC_DELETED: 'Topic deleted',
   DROPPING: 'Dropped; the next run deletes it',
 };
 const REFUSALS = { TIME: 'type time', RESERVED_NAME: 'reserved name' };
@@ -36,7 +36,7 @@ export async function showTables(main, isCurrent) {
         h('td', {}, lag(table)),
         h('td', { class: table.rows_with_error > 0 && 'problem' }, number(table.rows_with_error)),
         h('td', {}, table.last_error || '–')))))
-    : h('p', { class: 'card quiet' }, `There are no tables${user ? ' that you may see' : ''}. To query a topic in SQL, open it and choose Table.`));
+    : h('p', { class: 'card quiet' }, `There are no tables${user ? ' that you have permission to see' : ''}. To query a topic in SQL, open it and choose Table.`));
 }
 
 /** Shows one table on a page of its own. */
@@ -75,13 +75,13 @@ function creation(topic, hasSchema, refresh) {
   const columns = h('input', { autocomplete: 'off', spellcheck: 'false', placeholder: 'id long, city string /to/city' });
   return form({
     content: [
-      h('p', {}, 'This topic has no table. An Iceberg table gets a row for each committed record, to query in SQL.'),
+      h('p', {}, 'This topic has no table. An Iceberg table has a row for each committed record, so you can query the topic with SQL.'),
       fromSchema,
       field('Typed columns', columns, 'optional; string, long, double, decimal(P,S), boolean or timestamp')],
     buttons: h('button', {}, 'Create table'),
     change: async () => {
       if (await getIfKnown(tablePath(topic))) {
-        throw new Error('Somebody has created this table meanwhile. Reload the page to see it.');
+        throw new Error('This table has been created in the meantime. Reload the page to see it.');
       }
       await configure(topic, { 'tidemark.table.enable': 'true', 'tidemark.table.columns': columns.value, [FROM_SCHEMA]: String(fromSchema.control.checked) });
     },
@@ -99,10 +99,10 @@ function details(table, allowed, mayAddSchema, refresh) {
     ['Lag', lag(table)],
     table.missed_offsets > 0 && ['Missed', `${count(table.missed_offsets, 'offset')}, deleted before a run copied them`],
     ['Rows with errors', table.rows_with_error
-      ? h('span', { class: 'problem' }, `${count(table.rows_with_error, 'row')} with a value that does not fit. The column kafka_error says why.`) : 'none'],
+      ? h('span', { class: 'problem' }, `${count(table.rows_with_error, 'row')} with a value that does not match its column type. The column kafka_error says why.`) : 'none'],
     ['Metadata', table.metadata_location ?? 'The next run creates the table.'],
-    refused.length > 0 && ['Spark refuses', h('span', { class: 'problem' }, refused.join(', '))],
-    table.repairing && ['Repair', 'The next runs replace the columns that Spark refuses.'],
+    refused.length > 0 && ['Not readable by Spark', h('span', { class: 'problem' }, refused.join(', '))],
+    table.repairing && ['Repair', 'The next runs replace the columns that Spark cannot read.'],
     ['Last error', table.last_error ? h('span', { class: 'problem' }, table.last_error) : 'none'],
   ].filter(Boolean);
   const action = (label, run) => allowed.includes('ALTER_CONFIGS') && button(label, () => run().then(refresh), { 'data-key': 'pause' });
@@ -138,7 +138,7 @@ function askToAddSchema(topic, after) {
 function askToRepair(topic, after) {
   ask({
     title: `Repair the table of ${topic}?`,
-    content: h('p', {}, 'A time becomes a string, and a reserved name gets an underscore at its end, and a number if that name is taken. All values stay, but older snapshots expire. Queries that use these columns may need a change.'),
+    content: h('p', {}, 'A column of type time becomes a string. A reserved name gets a trailing underscore, and also a number if that name is taken. All values are kept, but older snapshots expire. Queries that use these columns may need a change.'),
     verb: 'Repair',
     change: () => post(`${tablePath(topic)}:repair`, {}).then(() => `The next runs repair the table of ${topic}.`),
     after,
@@ -149,7 +149,7 @@ function askToDrop(table, after) {
   const topic = table.topic_name;
   ask({
     title: `Drop the table of ${topic}?`,
-    content: h('p', {}, 'All its rows are deleted. This cannot be undone. The topic and its configs stay.'),
+    content: h('p', {}, 'All its rows are deleted. This cannot be undone. The topic and its configs are kept.'),
     verb: 'Drop',
     isDangerous: true,
     change: async () => {

@@ -6,7 +6,7 @@ import { withinApi } from "./times.js";
 
 /** @import {Go, View} from './view.js' */
 
-const OUT_OF_ORDER = "To is the first time that is left out, so it must be after From, and after 1970.";
+const OUT_OF_ORDER = "To is exclusive, so it must be after From, and after 1970.";
 
 /** The fields Day, From and To. A field is read only when it is complete, and nothing is written into it while the user types. */
 export class TimeFields {
@@ -81,7 +81,7 @@ export class TimeFields {
     const wrong = unread ?? (to !== undefined && to <= (from ?? 0) ? this.ends[1] : undefined);
     this.ends.forEach((input) => (input.ariaInvalid = input === wrong ? "true" : null));
     if (wrong) {
-      this.complain(`These times are not applied. ${unread ? TIME_EXAMPLES : OUT_OF_ORDER}`);
+      this.complain(`The time range was not applied. ${unread ? TIME_EXAMPLES : OUT_OF_ORDER}`);
     } else {
       this.go({ from, to });
     }

@@ -44,18 +44,18 @@ export class Timeline {
     this.scale = h('div', { class: 'scale', 'aria-hidden': 'true' });
     this.legendText = h('span');
     this.left = h('span');
-    this.further = h('button', { type: 'button', class: 'quiet-button', click: () => (this.counted ? this.#countOn(MAX_STEPS) : go({})) }, 'Count further');
+    this.further = h('button', { type: 'button', class: 'quiet-button', click: () => (this.counted ? this.#countOn(MAX_STEPS) : go({})) }, 'Continue counting');
     // The legend comes and goes, so its place is below the tabs.
     this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, ' ', this.left, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.fields = new TimeFields(go, (problem) => redraw(this.caption, h('span', { class: 'problem' }, problem)));
     const button = (label, title, action, symbol) =>
       h('button', { type: 'button', class: 'quiet-button', title, 'data-symbol': symbol, click: action }, label);
-    this.zoomInButton = button('Zoom in', 'Zoom in: show only the selected time', () => this.zoomIn(), '+');
-    this.zoomOutButton = button('Zoom out', 'Zoom out: show more time', () => this.zoomOut(), '−');
-    this.clearButton = button('All times', 'Select no time, and show all', () => go({ from: undefined, to: undefined, zoom: undefined }));
+    this.zoomInButton = button('Zoom in', 'Zoom in: show only the selected time range', () => this.zoomIn(), '+');
+    this.zoomOutButton = button('Zoom out', 'Zoom out: show a longer time range', () => this.zoomOut(), '−');
+    this.clearButton = button('All times', 'Clear the time range and the zoom', () => go({ from: undefined, to: undefined, zoom: undefined }));
     this.chart = h('div', { class: 'chart' }, this.scale, this.bars, this.axis);
-    this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
+    this.element = h('section', { class: 'timeline card', 'aria-label': 'Timeline' },
       h('div', { class: 'heading' }, this.caption, extrasButton('Times'),
         h('div', { class: 'toolbar extra' }, this.fields.elements, this.zoomInButton, this.zoomOutButton,
           button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
@@ -79,7 +79,7 @@ export class Timeline {
   async load({ view, filter, stamp, ends, reading }) {
     const { signal } = this.#loading = new AbortController();
     if (reading.refusal) {
-      this.#withoutBars('The query is refused, so nothing is counted.');
+      this.#withoutBars('The query is invalid, so nothing is counted.');
       return;
     }
     try {
@@ -145,13 +145,13 @@ export class Timeline {
 
   #interrupted(text) {
     this.legend.hidden = false;
-    this.legendText.textContent = `The count is interrupted. ${text}`;
+    this.legendText.textContent = `Counting was interrupted. ${text}`;
   }
 
   #failed(error) {
     this.search.failed(error, 'timeline');
     this.legend.hidden = false;
-    this.legendText.textContent = `The count has failed. ${error.message}`;
+    this.legendText.textContent = `Counting failed. ${error.message}`;
     this.further.hidden = error.status === 400;
   }
 
@@ -217,7 +217,7 @@ export class Timeline {
     this.isExact = this.buckets.every((bucket) => bucket.at_least === bucket.at_most);
     this.legend.hidden = this.isExact;
     this.legendText.textContent = `Hatched bars: records that may ${this.showsMatches ? 'match' : 'be in them'}. `
-      + (goesOn ? 'Counting…' : 'The server did not read them all.');
+      + (goesOn ? 'Counting…' : 'The server has not read all of them.');
     this.further.hidden = goesOn || bars.isComplete;
     this.#showRemainder();
     this.#draw();
@@ -294,9 +294,9 @@ export class Timeline {
   #describe() {
     const { view, selected } = this;
     const leftOut = ({ uncompared, isHeldBack } = {}) =>
-      h('span', { class: 'problem' }, notCompared(uncompared), Boolean(isHeldBack) && ' (without what an open transaction holds back)');
+      h('span', { class: 'problem' }, notCompared(uncompared), Boolean(isHeldBack) && ' (excluding records that an open transaction holds back)');
     if (view.live) {
-      return ['The records that arrive from now on. The bars count only earlier ones.'];
+      return ['Showing records as they arrive. The bars count only earlier records.'];
     }
     if (view.offset !== undefined) {
       return [`Partition ${view.partition} from offset ${number(view.offset)} on. The bars count the whole partition.`];
@@ -311,7 +311,7 @@ export class Timeline {
     // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
     const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
     return [[this.isExact ? '' : 'At least ', count(certain, this.#noun()), inPartition, leftOut(this.counted), `, ${this.#shownSpan()}.`,
-      !this.uncompared && ' Select a time to see its records.'], this.uncompared];
+      !this.uncompared && ' Select a time range to see its records.'], this.uncompared];
   }
 
   /** Returns the time from the first to the last bar, without parts that lie outside all records. */

@@ -88,7 +88,7 @@ export async function showTopic(main, isCurrent, topic, stays) {
     const drawn = view;
     const { unread } = readAddress();
     if (unread.length) {
-      reportProblem(`The address has no valid value for ${unread.join(' and ')}, so the page leaves that out.`);
+      reportProblem(`The URL has an invalid value for ${unread.join(' and ')}, which is ignored.`);
     }
     if (location.hash !== addressOf(topic, view)) {
       history.replaceState(history.state, '', addressOf(topic, view));

@@ -22,11 +22,11 @@ export async function showTopics(main, isCurrent) {
   const ordinary = topics.filter((topic) => !isInternal(topic));
   const listing = new Listing({
     noun: 'topic',
-    columns: ['Topic', ...['Records', 'Size', 'Now', 'Newest record'].map(numeric)],
+    columns: ['Topic', ...['Records', 'Size', 'Write rate', 'Newest record'].map(numeric)],
     text: (topic) => topic.topic_name,
     cells: (topic) => [link('topics', topic.topic_name)],
     moreCells: measuredCells,
-    empty: user ? 'There are no topics that you may see.' : 'There are no topics yet. Create the first one here, or write with any Kafka client.',
+    empty: user ? 'There are no topics that you have permission to see.' : 'There are no topics yet. Create the first one here, or write with any Kafka client.',
     tools: ordinary.length < topics.length && checkbox(`Show ${count(topics.length - ordinary.length, 'internal topic')}`,
       {
         checked: Boolean(parameter('internal')),
@@ -45,7 +45,7 @@ async function measuredCells({ topic_name: topic, authorized_operations: allowed
   const partitions = (await get(`${topicPath(topic)}/partitions`)).data;
   const measured = await measures(topic, partitions, allowed.includes('READ'));
   return [
-    h('span', { title: 'Counted from offsets, so with transaction markers and compacted records' }, number(measured.records)),
+    h('span', { title: 'Based on offsets, so it includes transaction markers and records that compaction has removed' }, number(measured.records)),
     size(measured.size),
     rate(measured),
     measured.newest ? h('span', { title: moment(measured.newest) }, age(measured.newest)) : undefined,
@@ -120,6 +120,6 @@ export async function consumerFields(operation) {
   const topic = h('select', { required: true }, h('option', { value: '' }, names.length ? 'Choose…' : 'There are no topics'),
     names.map((value) => h('option', { value }, value)));
   const name = textInput({ required: true });
-  const start = h('select', {}, options({ latest: 'new records', earliest: 'the oldest record' }));
-  return { topic, name, start, fields: [field('Topic', topic), field('Name', name), field('Begin with', start)] };
+  const start = h('select', {}, options({ latest: 'Latest: only new records', earliest: 'Earliest: the oldest record' }));
+  return { topic, name, start, fields: [field('Topic', topic), field('Name', name), field('Start from', start)] };
 }

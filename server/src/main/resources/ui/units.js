@@ -28,7 +28,7 @@ export function configValue(name, text) {
   if (name.endsWith('.bytes') && !/^[-+]?\d+$/.test(text)) {
     const value = bytes(text);
     if (value === undefined) {
-      throw new Error(`${name} needs a size, such as 500MB or 2GiB${canBeUnlimited(name) ? ', or unlimited' : ''}.`);
+      throw new Error(`${name} must be a size, such as 500MB or 2GiB${canBeUnlimited(name) ? ', or unlimited' : ''}.`);
     }
     return String(value);
   }
@@ -41,7 +41,7 @@ export function configValue(name, text) {
   // Zero is the same in each unit, and a negative number is no time.
   const value = /^(0|-\d+)$/.test(text) ? text : milliseconds(text.toLowerCase());
   if (value === undefined) {
-    throw new Error(`${name} needs a whole number with a unit: ms, s, min, h, d, w or y. For example, write 30d${canBeUnlimited(name) ? ', or forever' : ''}.`);
+    throw new Error(`${name} must be a whole number with a unit: ms, s, min, h, d, w or y. For example, write 30d${canBeUnlimited(name) ? ', or forever' : ''}.`);
   }
   return String(value);
 }

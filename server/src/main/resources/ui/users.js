@@ -10,14 +10,14 @@ import { mayOnCluster } from './rights.js';
 
 const userPath = (name) => `/users/${segment(name)}`;
 const aclsOf = (name, acls) => acls.filter((acl) => acl.principal === principal(name));
-const ownLoginNote = (name) => name === user && h('p', { class: 'problem' }, 'You are logged in as this user. The browser will ask for a new login.');
+const ownLoginNote = (name) => name === user && h('p', { class: 'problem' }, 'You are logged in as this user. The browser will ask you to log in again.');
 
 export function userListing(acls, after) {
   const mayChange = mayOnCluster('ALTER');
   return new Listing({
     noun: 'user',
     parameter: 'users',
-    columns: ['User', 'Rights', ACTIONS],
+    columns: ['User', 'Permissions', ACTIONS],
     text: (name) => name,
     cells: (name) => [name, rightsText(name, acls), mayChange && [
       button('Change password…', () => askForPassword(name, after), { 'aria-label': `Change password of ${name}` }),
@@ -34,17 +34,17 @@ function rightsText(name, acls) {
     return count(own.length, 'ACL');
   }
   const denials = [...own, ...aclsOf('*', acls)].filter((acl) => acl.permission === 'DENY').length;
-  return denials ? `admin, limited by ${count(denials, 'DENY rule')}` : 'admin';
+  return denials ? `admin, limited by ${count(denials, 'DENY ACL')}` : 'admin';
 }
 
 /** Returns two fields for a new password, and the function that stores it for a user. */
 function passwordForm() {
   const [first, second] = [0, 1].map(() => h('input', { type: 'password', required: true, autocomplete: 'new-password' }));
   return {
-    fields: [field('Password', first), field('Password again', second)],
+    fields: [field('Password', first), field('Confirm password', second)],
     async store(name, mustExist) {
       if (first.value !== second.value) {
-        throw new Error('The two passwords differ.');
+        throw new Error('The passwords do not match.');
       }
       await put(userPath(name), { password: first.value, must_exist: mustExist });
     },
@@ -54,7 +54,7 @@ function passwordForm() {
 function askToAdd(after) {
   const input = textInput({ required: true });
   const password = passwordForm();
-  const admin = checkbox('Admin, who may do everything');
+  const admin = checkbox('Admin, with all permissions');
   let added;
 
   async function change() {
@@ -68,7 +68,7 @@ function askToAdd(after) {
     added = name;
     if (admin.control.checked) {
       await post('/acls:batch', { data: adminAcls(name) }).catch((cause) => {
-        throw new Error(`The user was added, but is no admin yet. ${cause.message}`, { cause });
+        throw new Error(`The user was added, but is not an admin yet. ${cause.message}`, { cause });
       });
     }
     return `Added the user ${name}.`;
@@ -92,7 +92,7 @@ function askForPassword(name, after) {
 function askToRemove(name, acls, after) {
   ask({
     title: `Remove the user ${name}?`,
-    content: [h('p', {}, `This also removes ${count(aclsOf(name, acls).length, 'ACL')}, and closes the connections of this user. Subscriptions that the user has created stay.`), ownLoginNote(name)],
+    content: [h('p', {}, `This also removes ${count(aclsOf(name, acls).length, 'ACL')}, and closes the connections of this user. Subscriptions that the user has created are kept.`), ownLoginNote(name)],
     verb: 'Remove',
     isDangerous: true,
     change: () => remove(userPath(name)).then(() => `Removed the user ${name}.`),

@@ -11,7 +11,7 @@ export function writeForm(topic, written) {
   const value = h('textarea', { rows: 5, spellcheck: 'false' });
   const subjects = { value: h('select'), key: h('select') };
   const subjectFields = h('div', { class: 'pair', hidden: true },
-    Object.entries(subjects).map(([part, choice]) => field(`Subject of the ${part}`, choice)));
+    Object.entries(subjects).map(([part, choice]) => field(`Subject for the ${part}`, choice)));
   const tombstone = checkbox('Tombstone: a key without a value', {
     change: ({ target }) => (key.required = value.disabled = subjects.value.disabled = target.checked),
   });
@@ -44,7 +44,7 @@ export function writeForm(topic, written) {
       throw new Error(answer.message);
     }
     keys.delete(request);
-    redraw(result, `Stored in partition ${answer.partition_id} at offset ${answer.offset}${answer.repeated ? ', by the earlier try' : ''}. ${answer.warning ?? ''} `,
+    redraw(result, `Stored in partition ${answer.partition_id} at offset ${answer.offset}${answer.repeated ? ', by the earlier attempt' : ''}. ${answer.warning ?? ''} `,
       h('a', { href: addressOfRecord(topic, answer, {}) }, 'Show it'));
   }
 
@@ -55,7 +55,7 @@ export function writeForm(topic, written) {
     const names = await getAtRoot('/subjects');
     for (const [part, choice] of Object.entries(subjects)) {
       const chosen = subjectFields.hidden ? `${topic}-${part}` : choice.value;
-      choice.replaceChildren(h('option', { value: '' }, 'none: store the text'),
+      choice.replaceChildren(h('option', { value: '' }, 'none: store as a string'),
         ...names.map((name) => h('option', { value: name, selected: name === chosen }, name)));
     }
     subjectFields.hidden = !names.length;
@@ -64,7 +64,7 @@ export function writeForm(topic, written) {
   const element = form({
     className: 'write',
     content: [field('Value', value, 'text or JSON'), field('Key', key, 'optional'), tombstone, subjectFields,
-      field('Headers', headers, 'optional, one a line'), partitionField],
+      field('Headers', headers, 'optional, one per line'), partitionField],
     buttons: [h('button', {}, 'Write record'), copyButton('Copy as curl', () => curlPost(path, body()))],
     change,
     after: () => written().then(() => result.scrollIntoView({ block: 'nearest' })),
@@ -81,7 +81,7 @@ function payload(part, text, subject) {
   try {
     JSON.parse(text);
   } catch (cause) {
-    throw new Error(`The ${part} is no JSON, which the subject ${subject} needs. A text needs double quotes. ${cause.message}`, { cause });
+    throw new Error(`The ${part} is not valid JSON, which the subject ${subject} requires. Put a string in double quotes. ${cause.message}`, { cause });
   }
   return `"${part}":{"subject":${JSON.stringify(subject)},"data":${text}}`;
 }

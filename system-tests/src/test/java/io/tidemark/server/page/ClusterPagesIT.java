@@ -38,7 +38,7 @@ class ClusterPagesIT extends PageWithLogins {
 
         user.click("Change password of " + name);
         user.fill("Password", "zwei ä");
-        user.fill("Password again", "zwei ä");
+        user.fill("Confirm password", "zwei ä");
         user.confirm("Change");
         assertThat(statusOfLogin(name, "zwei ä")).isEqualTo(200);
 
@@ -55,7 +55,7 @@ class ClusterPagesIT extends PageWithLogins {
         "*, secret, is reserved",
         "a b, secret, without spaces",
         ".., secret, cannot send the name",
-        "bob, other, passwords differ"
+        "bob, other, passwords do not match"
     })
     @Nightly
     void refusedUserChangesNothing(String name, String repeatedPassword, String reason) {
@@ -156,7 +156,7 @@ class ClusterPagesIT extends PageWithLogins {
 
         user.confirm("Add");
 
-        assertThat(user.sees("main", "A change needs the permission ALTER on the cluster."))
+        assertThat(user.sees("main", "A change requires the ALTER permission on the cluster."))
                 .contains(name + " DENY ALTER the cluster");
         assertThat(user.buttons()).isEmpty();
     }
@@ -169,7 +169,7 @@ class ClusterPagesIT extends PageWithLogins {
 
         open(name, view);
 
-        assertThat(browser.text("main")).contains("needs the permission DESCRIBE on the cluster");
+        assertThat(browser.text("main")).contains("requires the DESCRIBE permission on the cluster");
         assertThat(browser.text("header")).contains("Logged in as " + name).doesNotContain("Users", "Overview");
     }
 
@@ -180,7 +180,7 @@ class ClusterPagesIT extends PageWithLogins {
         user.click("Overview");
 
         assertThat(user.sees("main", secure.server().kafkaAddress()))
-                .contains("This server runs Tidemark " + Release.VERSION, "Ends in 89 days", "you pay nothing")
+                .contains("This server runs Tidemark " + Release.VERSION, "Expires in 89 days", "you pay nothing")
                 .doesNotContain("Renew", "$");
 
         // The key stays, because the browser trusts only that.
@@ -191,7 +191,7 @@ class ClusterPagesIT extends PageWithLogins {
         ConditionWaiter.until(() -> secure.security().certificate().current().expiry(), end::isAfter);
         user.click("Refresh");
 
-        assertThat(user.sees("main", "Ends in 9 days")).contains("Renew it now");
+        assertThat(user.sees("main", "Expires in 9 days")).contains("Renew it now");
         user.looksAt("overview");
     }
 
@@ -204,7 +204,7 @@ class ClusterPagesIT extends PageWithLogins {
         secure.allow(name, AclOperation.WRITE, ResourceType.TOPIC, "*");
         admin.send("POST", "quotas:alter", "{'user_name':'" + name + "','producer_byte_rate':2}");
         open(ADMIN, "overview");
-        user.sees("main", "Nobody in the last hour");
+        user.sees("main", "No client was throttled in the last hour");
 
         admin.as(name).json("POST", records, "{'value':{'type':'STRING','data':'" + "x".repeat(2_000) + "'}}");
         user.click("Refresh");
@@ -229,7 +229,7 @@ class ClusterPagesIT extends PageWithLogins {
         admin.as(name).get(records);
 
         browser.run("location.hash = '#/topics/" + topic + "'");
-        user.sees("#notice", "You have used up your quota for reading");
+        user.sees("#notice", "You have exceeded your read quota");
         user.looksAt("over-quota");
         admin.send("POST", "quotas:alter", quota.formatted("null"));
         user.sees("main", "green tea");
@@ -238,7 +238,7 @@ class ClusterPagesIT extends PageWithLogins {
         admin.as(name).get(records);
         browser.run(clearNotice);
         user.click("Follow live");
-        user.sees("#notice", "You have used up your quota for reading");
+        user.sees("#notice", "You have exceeded your read quota");
         admin.send("POST", "quotas:alter", quota.formatted("null"));
         user.sees("main", "Waiting");
         admin.json("POST", records, "{'value':{'type':'STRING','data':'black tea'}}");
@@ -265,7 +265,7 @@ class ClusterPagesIT extends PageWithLogins {
                         "saves $29.12 a month: it costs $31.32 instead of $60.44",
                         "write_units = 60, read_units = 30",
                         "less than a day",
-                        MARKUP + " 127.0.0.1 waits for each answer");
+                        MARKUP + " 127.0.0.1 waits for each response");
         user.looksAt("bill");
     }
 
@@ -277,7 +277,7 @@ class ClusterPagesIT extends PageWithLogins {
         open(ADMIN, "access");
         user.click("Change password of " + name);
         user.fill("Password", "a new password");
-        user.fill("Password again", "a new password");
+        user.fill("Confirm password", "a new password");
         admin.send("DELETE", "users/" + name, "");
 
         user.click("Change");
@@ -289,7 +289,7 @@ class ClusterPagesIT extends PageWithLogins {
     private void typeDenialOfAlter(String name) {
         user.click("Add ACLs");
         user.fill("User", name);
-        user.choose("Rule", "DENY");
+        user.choose("Permission", "DENY");
         user.choose("Resource", "CLUSTER");
         user.click("ALTER");
     }
@@ -298,7 +298,7 @@ class ClusterPagesIT extends PageWithLogins {
         user.click("Add user");
         user.fill("Name", name);
         user.fill("Password", password);
-        user.fill("Password again", repeated);
+        user.fill("Confirm password", repeated);
         user.click("Admin");
     }
 

@@ -119,7 +119,7 @@ class ConsentPageIT extends PageWithLogins {
     private void askForSixPartitions() {
         open(ADMIN, "topics/" + topic + "?tab=partitions");
         user.click("Add partitions");
-        user.fill("Partitions in all", "6");
+        user.fill("Total partitions", "6");
         user.click("Add");
     }
 

@@ -31,7 +31,7 @@ final class CreationPageIT extends PageWithLogins {
         write(topic, "tea");
         String group = unique("packers");
         fillConsumer(ADMIN, "queue", group);
-        user.choose("Begin with", "earliest");
+        user.choose("Start from", "earliest");
         user.looksAt("new-queue");
 
         user.confirm("Create");
@@ -42,7 +42,7 @@ final class CreationPageIT extends PageWithLogins {
         fillConsumer(ADMIN, "queue", group);
         user.sees("dialog", "keeps them"); // this text moves the button
         user.click("Create");
-        user.sees(PROBLEM, "has a queue with this name already");
+        user.sees(PROBLEM, "already has a queue with this name");
     }
 
     @Test
@@ -54,7 +54,7 @@ final class CreationPageIT extends PageWithLogins {
 
         user.click("Create");
 
-        user.sees(PROBLEM, "needs the permission READ");
+        user.sees(PROBLEM, "requires the READ permission");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class CreationPageIT extends PageWithLogins {
         String filters = "[{\"value\":{\"id\":[1766000000123456789]}}]";
         fillSubscription("[], \"tries\": 1");
         user.click("Create");
-        user.sees(PROBLEM, "must be a JSON list");
+        user.sees(PROBLEM, "must be a JSON array");
         user.fill("Filters", filters);
         user.looksAt("new-subscription");
 
@@ -71,7 +71,7 @@ final class CreationPageIT extends PageWithLogins {
         user.sees("main", "active · 0 records behind");
         fillSubscription("[]");
         user.click("Create");
-        user.sees(PROBLEM, "has a subscription with this name already");
+        user.sees(PROBLEM, "already has a subscription with this name");
         assertThat(admin.json("GET", "topics/" + topic + "/subscriptions/mailer", "")
                         .path("filters"))
                 .hasToString(filters);
@@ -125,8 +125,8 @@ final class CreationPageIT extends PageWithLogins {
 
     @ParameterizedTest
     @CsvSource({
-        "30, needs a whole number with a unit",
-        "1.5d, needs a whole number with a unit",
+        "30, must be a whole number with a unit",
+        "1.5d, must be a whole number with a unit",
         "6M, can mean months or minutes"
     })
     @Nightly
@@ -150,7 +150,7 @@ final class CreationPageIT extends PageWithLogins {
         admin.send("DELETE", path, "");
         fillConsumer(ADMIN, "queue", group);
 
-        user.sees("dialog", "keeps them: dead letters in dlq." + group + ", and a wait of 3 seconds");
+        user.sees("dialog", "keeps them: dead letters in dlq." + group + ", and a retry backoff of 3 seconds");
 
         assertThat(user.texts("dialog .check")).isEmpty();
         user.looksAt("used-queue");
@@ -159,7 +159,8 @@ final class CreationPageIT extends PageWithLogins {
                 "groups/" + group + "/configs:alter",
                 "{'data':[{'name':'tidemark.retry.backoff.ms','value':'0'}]}");
         user.click("Create");
-        assertThat(user.sees("dialog", "other settings")).contains("no wait");
+        assertThat(user.sees("dialog", "differ from those that the form showed"))
+                .contains("no retry backoff");
         user.confirm("Create");
         assertThat(admin.json("GET", path, "").path("retry_backoff_ms").asInt(-1))
                 .isZero();
@@ -177,23 +178,23 @@ final class CreationPageIT extends PageWithLogins {
                 "groups/" + group + "/configs:alter",
                 "{'data':[{'name':'tidemark.retry.backoff.ms','operation':'DELETE'}]}");
         fillConsumer(ADMIN, "queue", group);
-        user.click("Keep records");
+        user.click("Send failed records");
 
         user.confirm("Create");
 
-        user.sees("#done", "a wait of 10 seconds");
+        user.sees("#done", "a retry backoff of 10 seconds");
     }
 
     @Test
     @Nightly
     void newQueueHasNeitherSettingIfItsBoxesAreOff() {
         fillConsumer(ADMIN, "queue", unique("bare"));
-        user.click("Keep records");
-        user.click("Wait before");
+        user.click("Send failed records");
+        user.click("Back off before");
 
         user.confirm("Create");
 
-        user.sees("#done", "with no dead letters, and no wait");
+        user.sees("#done", "with no dead letters, and no retry backoff");
     }
 
     @Test

@@ -26,7 +26,7 @@ class DeletionPageIT extends PageWithLogins {
         askToDeleteTopic();
         replaceTopic();
 
-        assertThat(answerTo("Delete")).contains("created another one with its name");
+        assertThat(answerTo("Delete")).contains("has been deleted and created again");
 
         assertThat(admin.get(path).statusCode()).isEqualTo(200);
         user.confirm("Delete");
@@ -48,7 +48,7 @@ class DeletionPageIT extends PageWithLogins {
 
         browser.run("goOn()");
 
-        assertThat(answer()).contains("created another one with its name");
+        assertThat(answer()).contains("has been deleted and created again");
         assertThat(admin.get(path).statusCode()).isEqualTo(200);
     }
 
@@ -61,7 +61,7 @@ class DeletionPageIT extends PageWithLogins {
 
         assertThat(answerTo("Delete")).contains("many more records");
 
-        user.sees("dialog", "now about 2");
+        user.sees("dialog", "currently about 2");
         write(topic, "rice");
         user.confirm("Delete");
         assertThat(admin.get(path).statusCode()).isEqualTo(404);
@@ -86,7 +86,7 @@ class DeletionPageIT extends PageWithLogins {
         }
         admin.json("PUT", consumer, withUrl(second));
 
-        assertThat(answerTo("Delete")).contains("has changed since the page has shown it");
+        assertThat(answerTo("Delete")).contains("has changed since it was displayed");
 
         assertThat(admin.get(consumer).statusCode()).isEqualTo(200);
         user.click("Cancel");
@@ -142,7 +142,7 @@ class DeletionPageIT extends PageWithLogins {
     private void askToDeleteTopic() {
         open(ADMIN, path + "?tab=settings");
         user.click("Delete topic");
-        user.sees("dialog", "now about 0");
+        user.sees("dialog", "currently about 0");
         user.fill("Type its name", topic);
     }
 

@@ -172,7 +172,7 @@ class DeliveryPageIT extends PageWithLogins {
         user.click("Replay");
 
         user.fill("Search", "city=Oslo or Rome");
-        user.sees("dialog", "has two readings");
+        user.sees("dialog", "is ambiguous");
         user.click("More search options");
         user.click("Regular expression");
         user.fill("Search", "(");
@@ -230,7 +230,7 @@ class DeliveryPageIT extends PageWithLogins {
         subscribe();
         open(userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.ALTER), view);
         user.click("Replay");
-        user.sees("dialog", "has not ended");
+        user.sees("dialog", "has not finished");
 
         user.fill("From", DAY + " 09:00");
 
@@ -260,7 +260,8 @@ class DeliveryPageIT extends PageWithLogins {
 
         assertThat(ConditionWaiter.until(() -> handled, values -> !values.isEmpty()))
                 .hasSize(1);
-        assertThat(user.sees("main", url + "/works")).contains("Batch size 7", "Tries 100", "[1766000000123456789]");
+        assertThat(user.sees("main", url + "/works"))
+                .contains("Batch size 7", "Maximum attempts 100", "[1766000000123456789]");
     }
 
     @Test
@@ -324,7 +325,7 @@ class DeliveryPageIT extends PageWithLogins {
         "queues, TOPIC TOPIC %d",
         "queues/TOPIC/TOPIC, %d record",
         "subscriptions, mailer TOPIC paused %d record",
-        "topics/TOPIC?tab=consumers, queue 0 held %d record"
+        "topics/TOPIC?tab=consumers, queue 0 in flight %d record"
     })
     @Nightly
     void eachViewOfConsumersRefreshesItsLag(String address, String lag) {
@@ -363,7 +364,7 @@ class DeliveryPageIT extends PageWithLogins {
     private String askToDelete(String name) {
         open(ADMIN, "topics/" + name + "?tab=settings");
         user.click("Delete topic");
-        return user.sees("dialog", "This deletes");
+        return user.sees("dialog", "This permanently deletes");
     }
 
     private void subscribe() {

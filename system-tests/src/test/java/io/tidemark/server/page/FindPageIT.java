@@ -54,7 +54,7 @@ class FindPageIT extends PageWithLogins {
             user.sees(CAPTION, matches + " matching record");
         } else {
             ConditionWaiter.until(
-                    () -> browser.text(STATUS), status -> status.matches("No records here.|0 matching records \\(.*"));
+                    () -> browser.text(STATUS), status -> status.matches("No records found.|0 matching records \\(.*"));
         }
         if (search.hint().isEmpty()) {
             assertThat(reasonFor(search)).isEmpty();
@@ -72,7 +72,7 @@ class FindPageIT extends PageWithLogins {
     void wordsBesideAConditionBecomeATextWithAClick(String typed, String other, String offsets) {
         open(ADMIN, "topics/shop");
         user.fill("Search", typed);
-        user.sees(STATUS, "No records here.");
+        user.sees(STATUS, "No records found.");
         user.sees(".conditions button", other);
 
         browser.click(".conditions button");
@@ -93,7 +93,7 @@ class FindPageIT extends PageWithLogins {
 
         for (String typed : List.of("borough!=Brent", "key=K0")) {
             user.fill("Search", typed);
-            user.sees(STATUS, "Ignore case goes neither with != nor with key=");
+            user.sees(STATUS, "Ignore case cannot be combined with != or key=");
             user.looksAt("refused-case");
             user.fill("Search", "borough=brent and n>1");
             seesOffsets("2");
@@ -206,9 +206,9 @@ class FindPageIT extends PageWithLogins {
 
     @ParameterizedTest
     @CsvSource({
-        "b=1 or key=k0, key= cannot be in an alternative",
-        "(b=1 or b=2) and zip=1234, no parentheses",
-        "(b>1 or b<0), no parentheses"
+        "b=1 or key=k0, key= cannot be combined with",
+        "(b=1 or b=2) and zip=1234, do not support parentheses",
+        "(b>1 or b<0), do not support parentheses"
     })
     @Nightly
     void alternativeThatCannotBeSearchedIsRefused(String typed, String reason) {
@@ -262,7 +262,7 @@ class FindPageIT extends PageWithLogins {
         assertThat(user.texts(".records th")).endsWith("Key", "<u>a</u>, \"b?", "__proto__", "20", "");
         assertThat(user.texts(".records .cell")).containsExactly("1", "2", "[{\"a\":3}]", "4");
         user.click("Columns: 4 of 5");
-        user.click("Whole record");
+        user.click("Full record");
         user.sees(".records pre", "x".repeat(900));
         assertThat(browser.run(
                         "[...document.querySelectorAll('.scroller, pre')].filter(e => e.scrollWidth > e.clientWidth)"))
@@ -320,7 +320,7 @@ class FindPageIT extends PageWithLogins {
         user.looksAt("no-such-field");
 
         user.fill("Search", "price>1");
-        user.sees(HINTS, "The range has no records.");
+        user.sees(HINTS, "The time range has no records.");
     }
 
     @Test
@@ -454,8 +454,8 @@ class FindPageIT extends PageWithLogins {
     @Test
     void searchAsksForTheDecimalMarkAndThenCountsUncomparedRecords() throws IOException {
         open(ADMIN, "topics/paid?search=amount%3E750");
-        user.sees(STATUS, "in amount means depends on the decimal mark");
-        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal mark");
+        user.sees(STATUS, "in amount depends on the decimal separator");
+        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal separator");
         user.looksAt("decimal-mark");
 
         browser.run(
@@ -465,7 +465,7 @@ class FindPageIT extends PageWithLogins {
         open(ADMIN, browser.run("location.hash.slice(2)").textValue());
         user.sees(STATUS, "2 matching records (2 more");
         open(ADMIN, "topics/paid?search=amount%3E1.200&decimal_mark=comma");
-        user.sees(STATUS, "a point is always the decimal mark");
+        user.sees(STATUS, "a point is always the decimal separator");
     }
 
     @Test
@@ -520,7 +520,7 @@ class FindPageIT extends PageWithLogins {
         regex=true&search=(tea        | The regular expression is wrong:
         parse=took&search=ms>1        | The parse pattern is wrong:
         search=sum>2026-13-01         | The condition is wrong:
-        from=2026-05-21&to=2026-05-20 | The selected time ends before it begins.
+        from=2026-05-21&to=2026-05-20 | The time range ends before it starts.
         """)
     void errorNamesTheControlAndNotTheParameter(String query, String message) {
         open(ADMIN, "topics/shop?" + query.replace(">", "%3E"));
@@ -535,7 +535,7 @@ class FindPageIT extends PageWithLogins {
         open(ADMIN, "topics/counts?search=n%3E500");
 
         user.sees(HINTS, "If it separates thousands");
-        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal mark");
+        user.sees(".uncompared:not([hidden]) label:not([hidden])", "Decimal separator");
         user.looksAt("thousands");
     }
 

@@ -56,7 +56,7 @@ class GroupsPageIT extends PageWithLogins {
     void resetShowsItsEffectBeforeItMovesTheGroup(String target, String time, String effect, String moved) {
         open(ADMIN, view);
         user.click("Reset");
-        user.choose("Continue at", target);
+        user.choose("Move to", target);
         if (!time.isEmpty()) {
             user.choose("Time", time);
         }
@@ -72,12 +72,12 @@ class GroupsPageIT extends PageWithLogins {
     void resetToAnOffsetNeedsOnePartitionAndAnOffsetInIt() {
         open(reader(), view);
         user.click("Reset");
-        user.choose("Continue at", "offset");
+        user.choose("Move to", "offset");
         user.sees("dialog", "Choose one partition");
         user.choose("Partition", "1");
         for (String wrong : List.of("501", "-1", "2.5", "x")) {
             user.fill("Offset", wrong);
-            user.sees("dialog", "Give an offset from 0 to 500.");
+            user.sees("dialog", "Enter an offset from 0 to 500.");
             assertThat(user.buttons()).containsExactly("Cancel");
         }
 
@@ -98,7 +98,7 @@ class GroupsPageIT extends PageWithLogins {
                 "{'partitions':[{'partition_id':0,'before_offset':400}]}");
         open(ADMIN, view);
         user.click("Reset");
-        user.choose("Continue at", "latest");
+        user.choose("Move to", "latest");
         user.sees("dialog", "It skips 350 records.");
         user.hover("Reset");
         user.looksAt("reset");
@@ -146,12 +146,12 @@ class GroupsPageIT extends PageWithLogins {
             browser.press(key);
         }
         user.click("Delete group");
-        user.sees("dialog", "Its configs and ACLs stay.");
+        user.sees("dialog", "The configs and ACLs of the group are kept.");
         assertThat(offsets()).isEqualTo("43 250");
 
         user.confirm("Delete");
 
-        user.sees("main", "There are no consumer groups that you may see.");
+        user.sees("main", "There are no consumer groups that you have permission to see.");
         assertThat(admin.get("consumer-" + view).statusCode()).isEqualTo(404);
     }
 
@@ -163,7 +163,7 @@ class GroupsPageIT extends PageWithLogins {
 
         open(name, view);
 
-        user.sees("main", "A reset needs the permission READ on the group and the topic.");
+        user.sees("main", "A reset requires the READ permission on the group and the topic.");
         assertThat(user.buttons()).containsExactly("Refresh");
     }
 
@@ -202,12 +202,12 @@ class GroupsPageIT extends PageWithLogins {
                     () -> !member.poll(Duration.ofMillis(100)).isEmpty());
             open(ADMIN, path + "?tab=settings");
             user.click("Delete topic");
-            assertThat(user.sees("dialog", "now about 1,000"))
+            assertThat(user.sees("dialog", "currently about 1,000"))
                     .contains(
-                            "subscription mailer, which calls " + host + "/mail",
+                            "subscription mailer, which invokes " + host + "/mail",
                             "group " + group,
-                            "without-commit, which has 1 running consumer",
-                            "These stay: the dead letters in " + topic + ".mailer.dead");
+                            "without-commit, which has 1 active member",
+                            "These are kept: the dead letters in " + topic + ".mailer.dead");
             admin.json("PUT", path + "/queues/packers", "{}");
             admin.json("PUT", path + "/queues/packers/function", "{'function':'" + host + "/pack'}");
             user.fill("Type its name", topic);
@@ -215,7 +215,7 @@ class GroupsPageIT extends PageWithLogins {
             user.click("Delete");
 
             assertThat(user.sees("dialog", "have changed"))
-                    .contains("queue packers, which calls " + host + "/pack", "dlq.packers");
+                    .contains("queue packers, which invokes " + host + "/pack", "dlq.packers");
             assertThat(admin.get(path).statusCode()).isEqualTo(200);
             user.looksAt("delete-topic");
             user.confirm("Delete");
@@ -240,7 +240,7 @@ class GroupsPageIT extends PageWithLogins {
             user.looksAt("group");
             assertThat(user.buttons()).doesNotContain("Delete group…");
             user.click("Reset");
-            user.sees("dialog", "The group has members.");
+            user.sees("dialog", "The group has active members.");
             assertThat(user.buttons()).containsExactly("Cancel");
         }
     }

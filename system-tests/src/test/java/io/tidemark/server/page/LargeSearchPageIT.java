@@ -75,7 +75,7 @@ class LargeSearchPageIT extends PageWithLogins {
 
         user.fill("Search", text);
 
-        assertThat(user.sees(".remainder", "many requests at once")).containsPattern("About \\d+ GB left");
+        assertThat(user.sees(".remainder", "with parallel requests")).containsPattern("About \\d+ GB left");
         user.looksAt("large-search");
         assertThat(wordsOf(browser.text(".remainder code")))
                 .containsExactly(
@@ -106,17 +106,17 @@ class LargeSearchPageIT extends PageWithLogins {
     void outageOfAMinuteEndsTheSearchAndAClickGoesOnWithoutAGap() throws IOException {
         openWith("fates = { read: Array(1000).fill(503), histogram: Array(1000).fill(503) }");
         user.fill("Search", "needle");
-        user.sees(STATUS, "Gateway 503. Trying again…");
-        user.sees(".legend", "Gateway 503. Trying again…");
+        user.sees(STATUS, "Gateway 503. Retrying…");
+        user.sees(".legend", "Gateway 503. Retrying…");
         user.looksAt("trying-again");
 
         browser.run("(now => { performance.now = () => now() + 60_000; })(performance.now.bind(performance))");
 
-        user.sees(".legend", "The count has failed. Gateway 503");
+        user.sees(".legend", "Counting failed. Gateway 503");
         ConditionWaiter.until(() -> browser.text(STATUS), "Gateway 503"::equals);
         browser.run("fates = { read: [], histogram: [] }");
         user.click("Try again");
-        user.click("Count further");
+        user.click("Continue counting");
         seesAllMatches();
     }
 
@@ -133,7 +133,7 @@ class LargeSearchPageIT extends PageWithLogins {
 
     private void openWith(String settings) {
         open(ADMIN, "topics/" + topic + "?search=nothing+at+first");
-        user.sees(STATUS, "No records here.");
+        user.sees(STATUS, "No records found.");
         ConditionWaiter.until(() -> browser.text(CAPTION), caption -> caption.startsWith("0 matching records"));
         browser.run(GATEWAY);
         browser.run(settings);

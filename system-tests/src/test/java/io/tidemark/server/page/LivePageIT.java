@@ -160,6 +160,6 @@ class LivePageIT extends PageWithLogins {
         browser.run("outage = undefined");
 
         assertThat(user.sees(STATUS, "The live view has ended"))
-                .contains(isCreatedAgain ? "deleted and created again" : "The topic is gone.");
+                .contains(isCreatedAgain ? "deleted and created again" : "The topic has been deleted.");
     }
 }

@@ -113,7 +113,7 @@ class PageWithoutServerIT extends PageWithLogins {
 
             user.click("Write record");
 
-            user.sees(".write [role=status]", "by the earlier try");
+            user.sees(".write [role=status]", "by the earlier attempt");
             user.sees(".timeline", "1 record");
         }
     }

@@ -40,7 +40,7 @@ class QueuesPageIT extends PageWithLogins {
         user.click(group);
 
         assertThat(user.sees("main", "2 records behind"))
-                .contains("Held by workers 1 record", "Dead letters 1 in dlq." + group);
+                .contains("In flight 1 record", "Dead letters 1 in dlq." + group);
         user.looksAt("queue");
     }
 
@@ -53,7 +53,7 @@ class QueuesPageIT extends PageWithLogins {
 
         open(ADMIN, "queues/" + old + "/" + old);
 
-        assertThat(user.sees("main", "1 record behind")).contains("the next batch", "A single record can be older");
+        assertThat(user.sees("main", "1 record behind")).contains("the next batch", "individual records can be older");
         user.looksAt("queue-age");
     }
 
@@ -68,7 +68,7 @@ class QueuesPageIT extends PageWithLogins {
 
         open(ADMIN, view);
 
-        assertThat(user.sees("main", "2 records behind")).contains("Waiting for a dead letter 1 record");
+        assertThat(user.sees("main", "2 records behind")).contains("Dead letters not yet written 1 record");
         user.looksAt("queue-refused-letter");
     }
 
@@ -76,16 +76,16 @@ class QueuesPageIT extends PageWithLogins {
     @Nightly
     void adminChangesTheWaitAndSeesAReleasedRecordWait() throws IOException {
         open(ADMIN, view);
-        user.click("Change wait");
-        user.fill("First wait", "600");
+        user.click("Change retry backoff");
+        user.fill("Initial backoff", "600");
         user.looksAt("queue-wait");
         user.confirm("Change");
-        user.sees("main", "Wait after a failure 10 minutes");
+        user.sees("main", "Retry backoff 10 minutes");
 
         receiveAnd("RELEASE", 2);
         user.click("Refresh");
 
-        user.sees("main", "Waiting for a retry 1 record");
+        user.sees("main", "In backoff 1 record");
         user.looksAt("queue-waiting");
     }
 
@@ -99,7 +99,7 @@ class QueuesPageIT extends PageWithLogins {
         user.looksAt("queue-reset");
         user.confirm("Reset");
 
-        assertThat(user.sees("main", "3 records behind")).contains("Held by workers 0 records");
+        assertThat(user.sees("main", "3 records behind")).contains("In flight 0 records");
         assertThat(user.buttons()).doesNotContain("Delete…");
     }
 
@@ -108,13 +108,13 @@ class QueuesPageIT extends PageWithLogins {
     void topicListsItsQueueAmongItsConsumersAndKeepsTheFocusAfterAReset() throws IOException {
         open(userWhoMay(AclOperation.READ), "topics/" + topic);
         browser.click("#tab-3");
-        user.sees("#panel-3", group + " queue 1 held 2 records");
+        user.sees("#panel-3", group + " queue 1 in flight 2 records");
         user.looksAt("consumers");
 
         user.click("Reset " + group);
         user.confirm("Reset");
 
-        user.sees("#panel-3", group + " queue 0 held 3 records");
+        user.sees("#panel-3", group + " queue 0 in flight 3 records");
         assertThat(user.focused()).isEqualTo("Reset…");
     }
 
@@ -123,7 +123,7 @@ class QueuesPageIT extends PageWithLogins {
     void observerIsOfferedNoChange() {
         open(userWhoMay(AclOperation.DESCRIBE), view);
 
-        assertThat(user.sees("main", "A reset needs the permission READ")).contains("Dead letters in dlq." + group);
+        assertThat(user.sees("main", "A reset requires the READ permission")).contains("Dead letters in dlq." + group);
         assertThat(user.buttons()).doesNotContain("Reset…", "Delete…");
     }
 
@@ -146,25 +146,25 @@ class QueuesPageIT extends PageWithLogins {
     void adminSetsRedrivesPausesAndRemovesAFunction() throws IOException {
         String url = "http://127.0.0.1:" + FreePort.find() + "/";
         open(ADMIN, view);
-        user.sees("main", "This queue calls no function");
+        user.sees("main", "This queue has no function");
 
         user.click("Set function");
         user.fill("Function", url);
-        user.fill("Calls at once", "20");
+        user.fill("Concurrency", "20");
         user.looksAt("queue-function-dialog");
         user.confirm("Save");
-        user.sees("main", "up to 20, each with up to 10 records");
+        user.sees("main", "up to 20 invocations, each with up to 10 records");
         ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
         user.click("Redrive");
         user.confirm("Redrive");
-        user.sees("body", "The redrive has started. It sends only new letters from ");
+        user.sees("body", "The redrive has started. It sends only new dead letters from ");
         user.sees(
                 "body",
-                ", if there are any. A redrive closes no letter. They stay open for the queue " + group + " of dlq."
-                        + group);
+                ", if there are any. A redrive does not acknowledge the dead letters. Workers of the queue " + group
+                        + " on dlq." + group);
 
         assertThat(user.sees("main", "1 dead letter left"))
-                .contains("its last call was refused", "cannot connect to " + url);
+                .contains("its last invocation was refused", "cannot connect to " + url);
         user.looksAt("queue-function");
         user.click("Pause");
         user.sees("main", "State paused");
@@ -177,7 +177,7 @@ class QueuesPageIT extends PageWithLogins {
         assertThat(user.sees("main", "Pause")).doesNotContain("paused");
         user.click("Remove function");
         user.confirm("Remove");
-        user.sees("main", "This queue calls no function");
+        user.sees("main", "This queue has no function");
     }
 
     @Test
@@ -197,14 +197,14 @@ class QueuesPageIT extends PageWithLogins {
     void latestLeavesAQueueWhoseWorkersHavePassedItMeanwhile() {
         open(ADMIN, view);
         user.click("Reset");
-        user.choose("Continue at", "latest");
+        user.choose("Move to", "latest");
         user.sees("dialog", "It skips 2 records");
         write(topic, "salt");
         receiveAnd("ACCEPT", 3);
 
         user.confirm("Reset");
 
-        user.sees("#done", "had passed that end meanwhile");
+        user.sees("#done", "had already passed that offset");
         assertThat(admin.json("POST", path + "/deliveries:receive", "{}").path("data"))
                 .isEmpty();
     }

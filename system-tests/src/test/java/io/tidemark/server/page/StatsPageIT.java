@@ -169,7 +169,7 @@ class StatsPageIT extends PageWithLogins {
         enter("Percentiles", "25, 99.9");
         enter("Significant digits", "2");
         enter("Bucket width", "2 fortnights");
-        user.sees(STATUS, "\"2 fortnights\" is no bucket width");
+        user.sees(STATUS, "\"2 fortnights\" is not a valid bucket width");
         enter("Bucket width", "year");
         user.sees(STATUS, "4 committed records in 1 group.");
         browser.reload();
@@ -245,7 +245,7 @@ class StatsPageIT extends PageWithLogins {
         browser.run("release()");
         user.click("Continue");
         assertThat(user.sees(STATUS, "12 committed records in 1 group."))
-                .contains("1 record with a value that could not be added or compared, such as \"n/a\" in n.")
+                .contains("1 record with a value that could not be summed or compared, such as \"n/a\" in n.")
                 .doesNotContain("Incomplete");
         assertThat(user.texts(CELLS)).containsExactly("10000000000000001", "12");
     }
@@ -255,14 +255,14 @@ class StatsPageIT extends PageWithLogins {
     void amountWithACommaGivesNoSumUntilItsMarkIsChosen() {
         writeValues(2, n -> n == 0 ? "{'n':'1,200'}" : "{'n':5}");
         open(ADMIN, "topics/" + topic + "?stats=sum&of=n");
-        user.sees(STATUS, "What \"1,200\" in n means depends on the decimal mark.");
+        user.sees(STATUS, "The meaning of \"1,200\" in n depends on the decimal separator.");
         assertThat(user.texts(CELLS)).isEmpty();
 
-        select("Decimal mark of the sums", "point");
+        select("Decimal separator of the aggregation", "point");
 
         user.sees(".stats tbody", "1205");
         user.click("Follow live");
-        user.sees(STATUS, "leave the live view");
+        user.sees(STATUS, "stop the live view");
         assertThat(user.texts(CELLS)).isEmpty();
     }
 

@@ -66,9 +66,9 @@ class SubscriptionsPageIT extends PageWithLogins {
         assertThat(user.sees("main", "mailer " + topic + " waiting 1 record")).contains(ERROR);
         user.looksAt("subscriptions");
         user.click("mailer");
-        assertThat(user.sees("main", "Failed tries"))
-                .containsPattern("Why it waits Partition \\d waits at offset 0")
-                .contains(ERROR, "Next try not before");
+        assertThat(user.sees("main", "Failed attempts"))
+                .containsPattern("Reason for waiting Partition \\d waits at offset 0")
+                .contains(ERROR, "Next attempt not before");
         user.looksAt("subscription");
         isRepaired.set(true);
 
@@ -91,7 +91,7 @@ class SubscriptionsPageIT extends PageWithLogins {
         }
 
         user.click("Reset");
-        user.choose("Continue at", "latest");
+        user.choose("Move to", "latest");
         user.sees("dialog", "It skips 3 records.");
         user.confirm("Reset");
         user.sees("main", "1 paused 2 0");
@@ -177,8 +177,8 @@ class SubscriptionsPageIT extends PageWithLogins {
         subscribe(true);
         open(ADMIN, view);
         user.click("Reset");
-        user.choose("Continue at", "latest");
-        user.sees("dialog", "reads none again");
+        user.choose("Move to", "latest");
+        user.sees("dialog", "neither skips nor rereads");
         browser.run("""
             (send => { const held = new Promise((go) => (window.release = go)); window.fetch = async (url, options) => {
               if (url.endsWith(':seek')) { window.isHeld = true; await held; }
@@ -200,7 +200,7 @@ class SubscriptionsPageIT extends PageWithLogins {
         }
 
         assertThat(user.sees("#done", "mailer"))
-                .contains(isLate ? "reads none again" : "had passed that end meanwhile");
+                .contains(isLate ? "neither skips nor rereads" : "had already passed that offset");
         assertThat(admin.json("GET", path, "").findValuesAsText("next_offset")).containsExactly("5", "0");
     }
 
@@ -210,7 +210,7 @@ class SubscriptionsPageIT extends PageWithLogins {
 
         open(userWho(ResourceType.TOPIC, topic, AclOperation.READ), view);
 
-        assertThat(user.sees("main", ERROR)).contains("needs the permission ALTER on the topic");
+        assertThat(user.sees("main", ERROR)).contains("requires the ALTER permission on the topic");
         assertThat(user.buttons()).containsExactly("Refresh");
         user.click(topic);
         user.click("Consumers");
@@ -226,7 +226,7 @@ class SubscriptionsPageIT extends PageWithLogins {
         open(userWho(ResourceType.TOPIC, topic, AclOperation.WRITE), "subscriptions");
 
         assertThat(browser.text("main"))
-                .contains("no subscriptions that you may see")
+                .contains("no subscriptions that you have permission to see")
                 .doesNotContain("mailer");
     }
 

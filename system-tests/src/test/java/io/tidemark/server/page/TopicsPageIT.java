@@ -185,7 +185,7 @@ class TopicsPageIT extends PageWithLogins {
 
         for (int tab : List.of(4, 5)) {
             browser.click("#tab-" + tab);
-            user.sees("#panel-" + tab, "needs the permission ALTER_CONFIGS");
+            user.sees("#panel-" + tab, "requires the ALTER_CONFIGS permission");
             assertThat(user.buttons()).isEmpty();
         }
     }
@@ -207,7 +207,7 @@ class TopicsPageIT extends PageWithLogins {
         open(ADMIN, browser.run("location.hash.slice(2)").textValue());
         assertThat(user.texts("mark")).containsExactly("<U>ÄRGER (.*)", "<u>Ärger (.*)", "<u>ärger (.*)");
         user.looksAt("search");
-        user.click("Whole record");
+        user.click("Full record");
         user.sees(".records pre mark", "<U>ÄRGER (.*)");
     }
 

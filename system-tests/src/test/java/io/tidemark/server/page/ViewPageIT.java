@@ -59,7 +59,7 @@ class ViewPageIT extends PageWithLogins {
         agreeOn("10 matching records");
         user.click("Zoom in");
         browser.await("document.querySelectorAll('.bars button').length === 60");
-        user.click("Whole record");
+        user.click("Full record");
         user.sees(".opened", "\"n\": 56");
         user.looksAt("view");
         String last = shown();
@@ -122,7 +122,7 @@ class ViewPageIT extends PageWithLogins {
     void partitionOfALinkEndsWithTheNextSearchButAChosenOneStaysAndIsNamed() throws IOException {
         writeMinutes(0, 9);
         open(ADMIN, "topics/" + topic);
-        user.click("Whole record");
+        user.click("Full record");
         user.click("Link to this record");
         user.sees(FILTERS, "Partition 2 from offset 2");
 
@@ -133,7 +133,7 @@ class ViewPageIT extends PageWithLogins {
 
         select("Partition", "2");
         browser.resize(375, 860);
-        user.sees(STATUS, "No records here.");
+        user.sees(STATUS, "No records found.");
         user.sees(CAPTION, "0 matching records in partition 2");
         user.looksAt("filters");
         user.click("Remove the filter: Partition 2");
@@ -164,7 +164,7 @@ class ViewPageIT extends PageWithLogins {
         writeMinutes(0, 300);
         deleteBefore(10);
         open(ADMIN, "topics/" + topic + "?search=n%3D120");
-        user.click("Whole record");
+        user.click("Full record");
 
         user.click("Show surrounding records");
 
@@ -252,7 +252,7 @@ class ViewPageIT extends PageWithLogins {
         writeMinutes(0, 180);
         open(ADMIN, "topics/" + topic + FIRST_HOUR);
 
-        user.fill("Begin at offset", "57");
+        user.fill("Start at offset", "57");
         browser.press("Enter");
 
         user.sees(STATUS, "3 records");
@@ -271,7 +271,7 @@ class ViewPageIT extends PageWithLogins {
         user.sees(STATUS, "Waiting");
         writeMinutes(100, 102);
         user.sees(STATUS, "2 new records");
-        user.sees(CAPTION, "arrive from now on");
+        user.sees(CAPTION, "records as they arrive");
         assertThat(user.buttons()).noneMatch(button -> button.startsWith("Export"));
 
         user.click("Stop");
@@ -281,7 +281,7 @@ class ViewPageIT extends PageWithLogins {
     }
 
     @ParameterizedTest
-    @CsvSource({"(n=1 or n=2) and n=3, no parentheses", "n>2026-13-01, needs a number or a time"})
+    @CsvSource({"(n=1 or n=2) and n=3, do not support parentheses", "n>2026-13-01, needs a number or a time"})
     @Nightly
     void refusedSearchClaimsNoResult(String typed, String reason) throws IOException {
         writeMinutes(0, 4);
@@ -325,7 +325,7 @@ class ViewPageIT extends PageWithLogins {
         user.fill("From", "2026-05-20 02:00");
         browser.press("Tab");
 
-        user.sees(CAPTION, "These times are not applied");
+        user.sees(CAPTION, "The time range was not applied");
         assertThat(address()).endsWith(FIRST_HOUR);
         browser.type("2026-05-20 02:07");
         browser.press("Enter");
@@ -370,7 +370,7 @@ class ViewPageIT extends PageWithLogins {
     void addressWithAnUnreadableTimeSaysSo() {
         open(ADMIN, "topics/" + topic + "?from=yesterday&partition=7");
 
-        user.sees("#notice", "no valid value for from");
+        user.sees("#notice", "invalid value for from");
         user.sees(STATUS, "The topic has no partition 7");
         browser.reload();
         assertThat(address()).endsWith("?partition=7");
@@ -380,7 +380,7 @@ class ViewPageIT extends PageWithLogins {
     @Nightly
     void warningAboutAnAddressGoesWithThatAddress() {
         open(ADMIN, "topics/" + topic + "?from=yesterday");
-        user.sees("#notice", "no valid value for from");
+        user.sees("#notice", "invalid value for from");
 
         browser.run("location.hash += '?partition=9'");
 
@@ -448,7 +448,7 @@ class ViewPageIT extends PageWithLogins {
         open(ADMIN, "topics/" + topic);
 
         assertThat(browser.text(STATUS)).startsWith("14 records (and 2 that an open transaction holds back)");
-        user.sees(CAPTION, "14 records (without what an open transaction holds back)");
+        user.sees(CAPTION, "14 records (excluding records that an open transaction holds back)");
         assertThat(user.texts(".records .badge")).containsExactly("held back", "held back");
         user.looksAt("held-back");
         assertThat(exported(topic + "-incomplete")).hasSize(14);

@@ -256,7 +256,7 @@ class WebPageIT {
     void serverWithoutLoginsHasAnOverviewButNoUsers() {
         open("/#/overview");
 
-        assertThat(browser.text("main")).contains("1 server", "neither TLS nor logins", "you pay nothing");
+        assertThat(browser.text("main")).contains("1 server", "TLS and authentication are off", "you pay nothing");
         assertThat(browser.text("nav")).contains("Overview").doesNotContain("Users");
     }
 
@@ -288,7 +288,7 @@ class WebPageIT {
         assertThat(browser.text(".export"))
                 .contains(
                         "49 committed records",
-                        "ends at 50 MB",
+                        "is limited to 50 MB",
                         "tidemark read --url='" + url
                                 + "' --from='2026-05-01T00:00:00.000Z' --to='2026-05-02T00:00:00.000Z' --format='jsonl' -- 'large'");
         send("DELETE", "/topics/large", "undefined");
@@ -435,7 +435,7 @@ class WebPageIT {
                 .contains("coffee", "held back")
                 .doesNotContain("aborted");
         export("jsonl", downloads);
-        assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may yet be aborted");
+        assertThat(browser.text(".export")).contains("holds back 1 offset of partition 0", "may still be aborted");
         assertThat(downloaded(downloads, "undone-incomplete.jsonl"))
                 .content(StandardCharsets.UTF_8)
                 .doesNotContain("coffee");

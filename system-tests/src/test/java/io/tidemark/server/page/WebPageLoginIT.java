@@ -49,7 +49,7 @@ class WebPageLoginIT extends PageWithLogins {
 
         browser.click("#tab-4");
         assertThat(browser.text("#panel-4"))
-                .contains("needs the permission DESCRIBE_CONFIGS")
+                .contains("requires the DESCRIBE_CONFIGS permission")
                 .doesNotContain("Delete");
     }
 
@@ -57,7 +57,7 @@ class WebPageLoginIT extends PageWithLogins {
     void writerWritesButSeesNoRecords() {
         open("alice", "topics/inbox");
         browser.resize(390, 800);
-        assertThat(browser.text("#panel-0")).contains("needs the permission READ");
+        assertThat(browser.text("#panel-0")).contains("requires the READ permission");
 
         browser.click("#tab-1");
         // The subjects arrive later, and then move the button.

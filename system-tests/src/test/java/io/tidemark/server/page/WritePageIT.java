@@ -79,7 +79,7 @@ class WritePageIT extends PageWithLogins {
         user.fill("Key", "{\n\"id\": 7}");
         user.fill("Value", "1}, \"key\": {");
         user.click("Write record");
-        user.sees(".write [role=alert]", "The value is no JSON");
+        user.sees(".write [role=alert]", "The value is not valid JSON");
         user.fill("Value", "true");
         user.click("Write record");
         user.sees(".write [role=alert]", "does not fit");
@@ -128,7 +128,7 @@ class WritePageIT extends PageWithLogins {
 
         user.click("Write record");
 
-        user.sees(".write [role=status]", "at offset 0, by the earlier try");
+        user.sees(".write [role=status]", "at offset 0, by the earlier attempt");
         awaitStored(0);
         assertThat(records()).hasSize(1);
         user.click("Write record");
