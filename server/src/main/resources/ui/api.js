@@ -129,11 +129,13 @@ export async function connect() {
   cluster ||= (await call('/v3/clusters')).data[0].metadata.self;
 }
 
+/** @type {(path: string, signal?: AbortSignal) => Promise<any>} */
 export const get = (path, signal) => call(cluster + path, { signal });
 /** Calls the schema registry, whose routes are not below the cluster. */
 export const getAtRoot = (path) => call(path);
 /** A body can be JSON already. */
 const asJson = (body) => (typeof body === 'string' ? body : JSON.stringify(body));
+/** @type {(method: string) => (path: string, body: unknown, signal?: AbortSignal, headers?: object) => Promise<any>} */
 const sender = (method) => (path, body, signal, headers) =>
   call(cluster + path, { method, headers: { 'Content-Type': 'application/json', ...headers }, body: asJson(body), signal });
 export const postAtRoot = (path, body) => call(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: asJson(body) });

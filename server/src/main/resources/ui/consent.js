@@ -10,11 +10,11 @@ import { h } from "./dom.js";
 
 /** @type {(topic: string, data: Array<{name: string, value?: string, operation?: string}>) => Promise<unknown>} */
 export const alterConfigs = (topic, data) =>
-  withConsent((allow) => post(`${topicPath(topic)}/configs:alter`, { data, allow }, undefined, undefined));
+  withConsent((allow) => post(`${topicPath(topic)}/configs:alter`, { data, allow }));
 
 /** @type {(topic: string, total: number) => Promise<unknown>} */
 export const addPartitions = (topic, total) =>
-  withConsent((allow) => patch(topicPath(topic), { partitions_count: total, allow }, undefined, undefined));
+  withConsent((allow) => patch(topicPath(topic), { partitions_count: total, allow }));
 
 /** @type {(send: (allow: string[]) => Promise<unknown>, allow?: string[]) => Promise<unknown>} */
 function withConsent(send, allow = []) {

@@ -64,7 +64,7 @@ export function askToRedrive(subscription, path, after) {
       "A record that fails again becomes a new dead letter.",
     ),
     verb: "Redrive",
-    change: async () => (await post(`${path}:redrive`, {}, undefined, undefined)).warning ?? "The redrive has started.",
+    change: async () => (await post(`${path}:redrive`, {})).warning ?? "The redrive has started.",
     after,
   });
 }

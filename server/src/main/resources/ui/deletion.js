@@ -48,12 +48,17 @@ export async function askToDelete(topic, allowed) {
         ),
       ],
       shown.stays.length > 0 && [h("p", {}, "These are kept:"), bullets(shown.stays)],
-      Boolean(user) && h("p", { class: "quiet" }, "The ACLs are kept. This list has only the consumers that you have permission to see."),
+      Boolean(user) &&
+        h(
+          "p",
+          { class: "quiet" },
+          "The ACLs are kept. This list has only the consumers that you have permission to see.",
+        ),
     );
   draw();
   const confirm = ask({
     title: `Delete the topic ${topic}?`,
-    content: [lists, field("Type its name to confirm", name, undefined)],
+    content: [lists, field("Type its name to confirm", name)],
     verb: "Delete",
     isDangerous: true,
     change: async () => {
@@ -93,7 +98,7 @@ async function effectsOf(topic, allowed) {
   // The id is read first, so that it is never newer than the rest.
   const id = await topicId(topic);
   const [{ data: partitions }, subscriptions, queueNames, groups, table, subjects] = await Promise.all([
-    get(`${path}/partitions`, undefined),
+    get(`${path}/partitions`),
     allowed.includes("READ") ? list(`${path}/subscriptions`) : [],
     list("/queues"),
     groupsOf(topic),

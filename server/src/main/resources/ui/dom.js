@@ -25,7 +25,7 @@ export const textInput = (properties) => h('input', { autocomplete: 'off', autoc
 export const options = (labels) => Object.entries(labels).map(([value, label]) => h('option', { value }, label));
 
 /** Returns a button that does nothing while its last action runs. */
-export function button(label, action, properties) {
+export function button(label, action, properties = {}) {
   let isBusy = false;
   async function click(event) {
     if (!isBusy) {
@@ -100,7 +100,7 @@ export function extrasButton(label) {
 }
 
 /** Returns a form field with its label. */
-export function field(label, input, hint) {
+export function field(label, input, hint = '') {
   return h('label', { class: 'field' }, h('span', {}, label, hint ? h('small', {}, ` ${hint}`) : null), input);
 }
 

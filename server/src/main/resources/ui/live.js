@@ -56,7 +56,7 @@ async function poll(topic, { filter, columns, partitions, error: firstError }, q
     try {
       const isFirst = query.page_token === "latest";
       const request = { ...query, max_wait_ms: isFirst || hasFailed ? 0 : WAIT_MS };
-      const page = await post(`${topicPath(topic)}/records:read`, request, signal, undefined);
+      const page = await post(`${topicPath(topic)}/records:read`, request, signal);
       if (isFirst && hasFailed) {
         await catchUp(topic, { ...filter, ...columns, ...COMMITTED }, known, page.end_offsets, signal, on);
       }

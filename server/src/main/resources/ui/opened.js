@@ -105,7 +105,7 @@ export class OpenedRecords {
         "div",
         { class: "toolbar" },
         name,
-        button("Close", () => this.toggle({ partition_id: partition, offset }), undefined),
+        button("Close", () => this.toggle({ partition_id: partition, offset })),
       ),
       content,
     );

@@ -10,7 +10,15 @@ import { count, number, offsetsIn, size } from "./format.js";
  * @import {Go} from './view.js'
  */
 
-const COLUMNS = ["Partition", "Log start offset", "Last stable offset", "High watermark", "Offsets", "Size", "Stored size"];
+const COLUMNS = [
+  "Partition",
+  "Log start offset",
+  "Last stable offset",
+  "High watermark",
+  "Offsets",
+  "Size",
+  "Stored size",
+];
 
 /** @type {(topic: string, mayAdd: boolean, go: Go) => Part & {element: HTMLElement}} */
 export function partitionsPanel(topic, mayAdd, go) {
@@ -25,7 +33,7 @@ export function partitionsPanel(topic, mayAdd, go) {
         h(
           "p",
           {},
-          button("Add partitions…", () => askForMore(topic, total, () => go({})), undefined),
+          button("Add partitions…", () => askForMore(topic, total, () => go({}))),
         ),
     ),
     prepare() {},

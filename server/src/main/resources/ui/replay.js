@@ -110,7 +110,7 @@ function selectionFields(view) {
     h("summary", {}, "More search options"),
     h("div", { class: "field" }, ignoreCase, onlyText, regex),
     field("Exclude", exclude, "text to exclude"),
-    h("div", { class: "pair" }, field("Parse pattern", parse, undefined), field("Decimal separator", mark, undefined)),
+    h("div", { class: "pair" }, field("Parse pattern", parse), field("Decimal separator", mark)),
   );
   return {
     content: [
@@ -284,12 +284,12 @@ export async function askToReplay(owner, path, after) {
         {},
         isSame ? "Restart sends all its records from the beginning." : "Replace cancels it, and starts the new one.",
       ),
-      unfinished.state === "PAUSED" && button("Resume it", resume, undefined),
+      unfinished.state === "PAUSED" && button("Resume it", resume),
     );
   }
 
   async function resume() {
-    await post(`${path}-replay:resume`, {}, undefined, undefined);
+    await post(`${path}-replay:resume`, {});
     dialog.close();
     reportDone("Resumed the replay.");
     await after();
@@ -309,7 +309,7 @@ export async function askToReplay(owner, path, after) {
       ...filter,
       restart: Boolean(unfinished),
     };
-    const { warning } = await post(`${path}:replay`, body, undefined, undefined);
+    const { warning } = await post(`${path}:replay`, body);
     const more = isHeldBack ? ", and those that the open transaction holds back" : "";
     return (
       warning ?? `Started the replay of ${owner.filters.length ? "up to " : ""}${count(records, "record")}${more}.`

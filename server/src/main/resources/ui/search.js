@@ -155,7 +155,7 @@ export class SearchBox {
       this.input.focus();
       return this.go({ search: other });
     };
-    redraw(this.offer, other && button(["Search for ", h("code", {}, other), " instead"], searchForOther, undefined));
+    redraw(this.offer, other && button(["Search for ", h("code", {}, other), " instead"], searchForOther));
   }
 
   /**

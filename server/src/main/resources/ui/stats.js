@@ -61,7 +61,7 @@ export class StatsPanel {
       this.#result.element,
     );
     /** @type {HTMLElement} */
-    this.button = button("Aggregate", () => void go(this.element.hidden ? { stats: "count" } : CLOSED), undefined);
+    this.button = button("Aggregate", () => void go(this.element.hidden ? { stats: "count" } : CLOSED));
   }
 
   /** @param {View} view */

@@ -244,13 +244,13 @@ function tableOf(rows, view, buckets, fileName) {
       ),
     );
     const hidden = rows.length - shown;
-    redraw(more, hidden > 0 && button(`More rows (${number(hidden)})`, () => showRows(5 * shown), undefined));
+    redraw(more, hidden > 0 && button(`More rows (${number(hidden)})`, () => showRows(5 * shown)));
   }
   showRows(FIRST_ROWS);
   return h(
     "div",
     { class: "rows" },
     scroller,
-    h("p", {}, more, " ", button("Export these rows as CSV", exportRows, undefined)),
+    h("p", {}, more, " ", button("Export these rows as CSV", exportRows)),
   );
 }
