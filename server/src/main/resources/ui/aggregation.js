@@ -151,7 +151,7 @@ export class Aggregation {
       this.missing > 0 &&
         `Incomplete: ${count(this.missing, "offset")} skipped, because the records were deleted, are too large or cannot be decoded.`,
       this.isHeldBack && "An open transaction holds back later records.",
-      this.#uncompared && aboutUncompared(this.#uncompared),
+      this.#uncompared && aboutUncompared(this.#uncompared, this.scene.view),
       without > 0 &&
         without < this.records &&
         `${number(without)} of ${number(this.records)} records ${without === 1 ? "has" : "have"} no number in ${this.scene.view.of}.`,
@@ -159,11 +159,14 @@ export class Aggregation {
   }
 }
 
-/** @type {(uncompared: Uncompared) => string} */
-function aboutUncompared({ count: records, example }) {
+/** @type {(uncompared: Uncompared, view: View) => string} */
+function aboutUncompared({ count: records, example }, { parse }) {
   const value = quoted(example.value);
   if (example.expected === "fields") {
-    return `${count(records, "record")} could not be parsed or compared. Enter a parse pattern that matches ${value}.`;
+    const fix = parse
+      ? `Exclude records such as ${value}, or add a parse pattern for them.`
+      : `Enter a parse pattern that matches ${value}.`;
+    return `${count(records, "record")} could not be parsed or compared. ${fix}`;
   }
   return (
     `${count(records, "record")} with a value that could not be summed or compared, such as ${value} in ` +

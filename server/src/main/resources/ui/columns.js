@@ -7,9 +7,9 @@ const MAX_AUTOMATIC = 12;
 const MAX_FIELDS = 200;
 const EMPTY = /^(" *"|null|\[\s*]|\{\s*})$/;
 
-/** The reader of a log looks at these fields first. Lambda's time and request ID are wide, and would push them out of view. */
+/** The reader of a log or of dead letters looks at these fields first. Lambda's time and request ID are wide, and would push them out of view. */
 export const LEVEL = /^value\.(lambda\.level|level|severity)$/;
-const MESSAGE = /^value\.(lambda\.type|message|msg)$/;
+const MESSAGE = /^(value\.(lambda\.type|message|msg)|headers\.(tidemark-error|__dlq\.errors\.message))$/;
 const LAMBDA_PREFIX = /^value\.lambda\.(time|request_id)$/;
 
 function positionOf(path) {
@@ -24,6 +24,9 @@ function positionOf(path) {
 
 /** Key and value as a whole have their own places in a row. */
 const isField = (path) => path.includes('.');
+
+/** Returns the paths of the columns that the field `fields` of a view names. */
+export const chosenPaths = (typed) => [...new Set(namesIn(typed).map(pathOf))].filter(isField).slice(0, MAX_FIELDS);
 
 export const columnName = (path) => TEXT.spell(nameOf(path));
 
@@ -47,7 +50,7 @@ export class Columns {
 
   /** Takes the choice from the field `fields` of the view. */
   show(typed) {
-    this.#chosen = typed === undefined ? undefined : [...new Set(namesIn(typed).map(pathOf))].filter(isField).slice(0, MAX_FIELDS);
+    this.#chosen = typed === undefined ? undefined : chosenPaths(typed);
     this.#offer();
   }
 

@@ -63,7 +63,9 @@ export function readSearch(typed) {
   });
   const textIn = (parts) => textOf(parts.filter(Boolean).join(' '));
   const [, longFirstName, rest] = /^\s*([^=!<>"]+?) ?([=!<>].*)$/s.exec(typed) ?? [];
+  const isNegated = /^not$/i.test(texts[0]) && conditions.length === 1 && conditions[0].operator === '=';
   const other = [
+    isNegated && written(conditions[0].path, '!=', conditions[0].value),
     !texts[0] && joined.some(Boolean) && `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}`,
     texts[0] && longFirstName && !/\s(and|or)\s/i.test(longFirstName) && quoted(longFirstName) + rest].find(Boolean);
   return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions, texts) };

@@ -1,6 +1,8 @@
 /** Writes records as CSV, with the same bytes as `tidemark read --format csv`. */
 
+import { nameOf } from './conditions.js';
 import { decodedText } from './decoded.js';
+import { shownText, valuesAt } from './fields.js';
 
 /** Spreadsheets run a cell that begins like this, unless it is a plain number. */
 const FORMULA = /^(?![+-]?[.,]?\d[\d.,]*([eE][+-]?\d+)?$)([ \t-\r]*[=+\-@＝＋－＠]|[\t\r])/;
@@ -8,10 +10,18 @@ const FORMULA = /^(?![+-]?[.,]?\d[\d.,]*([eE][+-]?\d+)?$)([ \t-\r]*[=+\-@＝＋�
 /** The cells that the command puts in quotes. */
 const NEEDS_QUOTES = /^$|^[\0-#]|[",\r\n]|[\0- ]$/;
 
-export const CSV_HEADER = 'time,partition,offset,key,value\n';
+/** A field with the name of one of the first three columns gets its full path. */
+const columnName = (path) => (/^(time|partition|offset)$/i.test(nameOf(path)) ? path : nameOf(path));
 
-export const csvLine = (record) => `${[localTime(record.timestamp), record.partition_id, record.offset,
-  cell(record.key, record.decoded_key), cell(record.value, record.decoded_value)].join(',')}\n`;
+/** @param paths the fields that replace the value, as in `--fields key,city`. Without any, a line has the whole value. */
+export const csvHeader = (paths) => `time,partition,offset,key,${paths.length ? paths.map(columnName).map(csvCell) : 'value'}\n`;
+
+export function csvLine(record, paths) {
+  const values = paths.length
+    ? valuesAt(record, paths).map((json) => csvCell(json === undefined || json === 'null' ? null : shownText(json)))
+    : [cell(record.value, record.decoded_value)];
+  return `${[localTime(record.timestamp), record.partition_id, record.offset, cell(record.key, record.decoded_key), ...values].join(',')}\n`;
+}
 
 function cell({ type, data }, decoded) {
   return csvCell(decodedText(decoded) ?? (type === 'BINARY' && data ? `base64:${data}` : data));

@@ -2,10 +2,11 @@
 
 /** The dead letters of a subscription: their topic, their count, and their redrive. */
 
-import { post } from "./api.js";
+import { getIfKnown, post, topicPath } from "./api.js";
 import { ask } from "./dialog.js";
 import { h, link } from "./dom.js";
 import { count, number, words } from "./format.js";
+import { addressOf } from "./view.js";
 
 /**
  * @typedef {{topic_name: string, subscription_name: string}} Names
@@ -27,21 +28,38 @@ export function ownerOf(topic) {
 }
 
 /**
+ * Returns the URL of the dead letters that no redrive has sent yet, or undefined if there are none.
+ *
+ * @type {(subscription: Owner) => Promise<string | undefined>}
+ */
+export async function linkToPending(subscription) {
+  if (!subscription.pending_dead_letters) {
+    return undefined;
+  }
+  const topic = deadLetterTopic(subscription);
+  const redrive = subscription.redrive && (await getIfKnown(`${topicPath(topic)}/subscriptions/redrive`));
+  const offset = redrive?.partitions[0]?.next_offset;
+  return addressOf(topic, offset ? { partition: 0, offset } : {});
+}
+
+/**
  * Returns the entries for the facts of a subscription.
  *
  * @param {Owner} subscription
  * @param {boolean} mayRead whether the user may read the dead-letter topic
+ * @param {string | false | undefined} pendingLink
  */
-export function deadLetterFacts(subscription, mayRead) {
+export function deadLetterFacts(subscription, mayRead, pendingLink) {
   const { dead_letters: keepsLetters, pending_dead_letters: pending, redrive } = subscription;
   if (!keepsLetters) {
     return [["Dead letters", "off, so a record that fails blocks its partition"]];
   }
   const topic = deadLetterTopic(subscription);
   const place = mayRead ? link("topics", topic) : topic;
+  const toRedrive = h(pendingLink ? "a" : "span", { href: pendingLink }, `${number(pending)} to redrive`);
   const error = redrive?.last_error ? h("span", { class: "problem error" }, redrive.last_error) : undefined;
   return [
-    ["Dead letters", [`${number(pending)} to redrive. Dead letters are stored with their errors in `, place]],
+    ["Dead letters", [toRedrive, ". Dead letters are stored with their errors in ", place]],
     redrive && ["Redrive", [redriveText(redrive), error]],
   ];
 }

@@ -1,7 +1,9 @@
 /** Writes the committed records of a query into a file. */
 
+import { chosenPaths } from './columns.js';
 import { readCommand, WITH_LOGIN } from './command.js';
-import { CSV_HEADER, csvLine } from './csv.js';
+import { nameOf } from './conditions.js';
+import { csvHeader, csvLine } from './csv.js';
 import { button, h, redraw } from './dom.js';
 import { count, size } from './format.js';
 import { committedFrom, lostOffsets, rangePages } from './reader.js';
@@ -12,8 +14,8 @@ import { selectionKey } from './view.js';
 const MAX_BYTES = 50_000_000;
 
 const FORMATS = {
-  jsonl: { name: 'JSON Lines', type: 'application/x-ndjson', header: '', line: (record) => `${JSON.stringify(record)}\n` },
-  csv: { name: 'CSV', type: 'text/csv', header: CSV_HEADER, line: csvLine },
+  jsonl: { name: 'JSON Lines', type: 'application/x-ndjson', header: () => '', line: (record) => `${JSON.stringify(record)}\n` },
+  csv: { name: 'CSV', type: 'text/csv', header: csvHeader, line: csvLine },
 };
 
 /** The buttons that save the records of the view. */
@@ -79,8 +81,11 @@ const canExport = ({ view, reading, partitions }) => !view.live && !reading.refu
 /** Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records. */
 async function exportRecords(topic, { view, range, partitions }, format, { signal, progress, waiting }) {
   const { type, header, line } = FORMATS[format];
+  const paths = format === 'csv' ? chosenPaths(view.fields ?? '') : [];
+  const names = paths.map(nameOf);
+  const columns = paths.length ? { fields: JSON.stringify(names), parse: view.parse } : {};
   const encoder = new TextEncoder();
-  const parts = [encoder.encode(header)];
+  const parts = [encoder.encode(header(paths))];
   let bytes = parts[0].length;
   let written = 0;
   let hasGaps = false;
@@ -95,19 +100,20 @@ async function exportRecords(topic, { view, range, partitions }, format, { signa
     command,
   });
   const pages = view.offset === undefined
-    ? rangePages(topic, { ...range, isolation_level: 'read_committed' }, signal, waiting)
-    : committedFrom(topic, partitions[view.partition], view.offset, signal);
+    ? rangePages(topic, { ...range, ...columns, isolation_level: 'read_committed' }, signal, waiting)
+    : committedFrom(topic, partitions[view.partition], view.offset, columns, signal);
   for await (const page of pages) {
-    const whole = page.data.filter((record) => !record.too_large);
+    // The API omits `fields` if a record fits into a response only without them.
+    const whole = page.data.filter((record) => !record.too_large && (!paths.length || 'fields' in record));
     uncompared = addUncompared(uncompared, page.uncompared);
     heldBack ??= page.held_back?.filter((held) => held.may_be_in_range);
     hasGaps ||= whole.length < page.data.length;
     lost += lostOffsets(page.lost);
     for (const record of whole) {
-      const part = encoder.encode(line(record));
+      const part = encoder.encode(line(record, paths));
       bytes += part.length;
       if (bytes > MAX_BYTES) {
-        return result(` There are more, but an export is limited to ${size(MAX_BYTES)}. This command reads all of them${WITH_LOGIN}:`, readCommand(topic, { ...range, offset: view.offset }, format));
+        return result(` There are more, but an export is limited to ${size(MAX_BYTES)}. This command reads all of them${WITH_LOGIN}:`, readCommand(topic, { ...range, offset: view.offset }, format, names));
       }
       parts.push(part);
       written += 1;

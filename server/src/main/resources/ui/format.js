@@ -111,19 +111,18 @@ export function span(from, to) {
   return [...ends].join(' – ');
 }
 
-/** Returns a local time as `fromInput` reads it. In the second pass of a repeated hour, it has its offset. */
+/** Returns a local time as `fromInput` reads it. In an hour that the clocks repeat, it has its offset. */
 export function toInput(ms) {
   const east = -new Date(ms).getTimezoneOffset() * 60_000;
   const local = new Date(ms + east).toISOString().replace('T', ' ').replace(/(\.000)?Z/, '');
-  return fromInput(local) === ms ? local : `${local}${east < 0 ? '-' : '+'}${iso(Math.abs(east)).slice(11, 16)}`;
+  const isRepeated = fromInput(local) !== ms || new Date(ms + 3_600_000).getHours() === new Date(ms).getHours();
+  return isRepeated ? `${local}${east < 0 ? '-' : '+'}${iso(Math.abs(east)).slice(11, 16)}` : local;
 }
 
 /** Returns whether a selection is exactly one day in local time. */
 export function isDay(selection) {
   return Boolean(selection) && selection.from === startOf('day', selection.from) && selection.to === startOf('day', selection.from, 1);
 }
-
-export const TIME_EXAMPLES = 'Enter a time such as 2022, 2022-05, 2022-05-20 or 2022-05-20 16:00.';
 
 /** Returns the first moment of a typed year, month, day or time; undefined for another text. Without an offset, it is local. */
 export function fromInput(text) {

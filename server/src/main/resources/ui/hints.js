@@ -4,6 +4,7 @@ import { equalsText, field, isKey, isNumber, isOrdering, isTime, nameOf, namesBe
 import { iso } from './format.js';
 import { nearestName } from './nearest.js';
 import { isObject, newest, sample } from './sample.js';
+import { conditionHint, textHint } from './syntaxhints.js';
 import { bytesOf } from './text.js';
 
 const MAX_SHOWN = 40;
@@ -50,6 +51,9 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
 
   const rules = areMet ? [hiddenField, otherField, keptUnread, thousands, statusClass]
     : [hiddenField, missingField, otherCase, otherField, keptUnread, thousands, statusClass, numberField, textField, numberKey];
+  if (hasRecords === false) {
+    rules.push(conditionHint);
+  }
   const hints = new Set(mayHideName ? fieldsAsText(view.search, conditions, fields) : []);
   for (const condition of records.length ? doubtful : []) {
     for (const rule of areMet && condition.operator === '=' ? [otherCase, otherField] : rules) {
@@ -60,7 +64,15 @@ export async function hintsFor(topic, range, { conditions, search }, hasRecords,
       }
     }
   }
-  return !hints.size && inRange.isEmpty && hasRecords === false ? ['The time range has no records.'] : [...hints];
+  if (hints.size || hasRecords !== false) {
+    return [...hints];
+  }
+  if (inRange.isEmpty) {
+    return ['The range has no records.'];
+  }
+  // Quotes and the options say that the user means the exact text.
+  const isBareText = search !== undefined && search === view.search && !view.only_text && !view.regex;
+  return [isBareText && textHint(search, fields)].filter(Boolean);
 }
 
 /** The syntax can take the name of a field as a text, or a part of that name. */
@@ -90,7 +102,7 @@ function otherCase(condition, { fields, conditions, ignoresCase }) {
   const other = !ignoresCase && hasCase(condition) && textsAt(path, fields)
     .find((text) => isSameText(text, textOf(value)) && !conditions.some((named) => named.path === path && textOf(named.value) === text));
   return other && `${written(path, '=', value)} does not find ${quoted(other)}. `
-    + (conditions.some(needsCase) ? 'List each spelling, joined by "or".' : '"Ignore case" finds it too.');
+    + (conditions.some(needsCase) ? 'Name each spelling, with "or".' : '"Ignore case" finds it too.');
 }
 
 async function keptUnread({ path, operator, value }, { fields, findInSample }) {
@@ -117,7 +129,7 @@ function statusClass({ path, operator, value }, { fields }) {
 function thousands({ path, value }, { fields, range }) {
   const withPoint = textsAt(path, fields).filter((text) => /^-?\d*\.\d+$/.test(text));
   return !range.decimal_mark && isNumber(value) && withPoint.length && withPoint.every((text) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(text))
-    && `In ${nameOf(path)}, the point in "${withPoint[0]}" is treated as the decimal separator. If it separates thousands, choose the decimal separator "comma".`;
+    && `In ${nameOf(path)}, the point of "${withPoint[0]}" counts as the decimal separator. If it separates thousands, choose the decimal separator "comma".`;
 }
 
 /** The levels of pino and bunyan are numbers, so `level=error` finds nothing. */

@@ -87,10 +87,10 @@ export function fromOffset(topic, partition, offset, pageSize, columns, signal) 
 }
 
 /** Yields the committed records of the same place, in pages like those of a range. */
-export async function* committedFrom(topic, partition, offset, signal) {
+export async function* committedFrom(topic, partition, offset, columns, signal) {
   const { partition_id: id, last_stable_offset: stable, high_watermark: end } = partition;
   yield { data: [], held_back: [{ partition_id: id, offsets: Math.max(0, end - Math.max(offset, stable)), may_be_in_range: true }] };
-  yield* pagesFrom(topic, partition, offset, stable, { isolation_level: 'read_committed', limit: undefined }, signal);
+  yield* pagesFrom(topic, partition, offset, stable, { ...columns, isolation_level: 'read_committed', limit: undefined }, signal);
 }
 
 /** Returns the record at an offset; undefined if there is none. */

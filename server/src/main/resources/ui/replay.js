@@ -5,9 +5,10 @@
 import { getIfKnown, post } from "./api.js";
 import { ask, reportDone } from "./dialog.js";
 import { button, checkbox, field, h, options, redraw, textInput } from "./dom.js";
-import { count, fromInput, iso, moment, sum, TIME_EXAMPLES, toInput, words, ZONE } from "./format.js";
+import { count, iso, moment, sum, toInput, words, ZONE } from "./format.js";
 import { readScene } from "./scene.js";
 import { MARKS, notCompared } from "./search.js";
+import { TIME_EXAMPLES, typedTime } from "./timeinput.js";
 import { Count, withinApi } from "./times.js";
 import { changed, readAddress } from "./view.js";
 
@@ -89,8 +90,9 @@ function conditionsText(conditions) {
  * @param {View} view
  */
 function selectionFields(view) {
-  const hasTime = view.from !== undefined || view.to !== undefined;
-  const first = hasTime ? view.from : Math.floor(Date.now() / 60_000) * 60_000 - HOUR_MS;
+  // The last hour is only a proposal for a user who has selected nothing. It must not narrow a search.
+  const hasSelection = [view.from, view.to, view.search, view.exclude].some((part) => part !== undefined);
+  const first = hasSelection ? view.from : Math.floor(Date.now() / 60_000) * 60_000 - HOUR_MS;
   const from = textInput({ value: first === undefined ? "" : toInput(first), placeholder: "The first record" });
   const to = textInput({ value: view.to === undefined ? "" : toInput(view.to), placeholder: "No end" });
   const search = textInput({ value: view.search, placeholder: "Text, or conditions: city=Oslo or age>=18" });
@@ -124,7 +126,7 @@ function selectionFields(view) {
         {},
         {
           from: timeIn(from),
-          to: timeIn(to),
+          to: timeIn(to, timeIn(from)),
           search: search.value,
           ignore_case: ignoreCase.control.checked,
           only_text: onlyText.control.checked,
@@ -137,12 +139,12 @@ function selectionFields(view) {
   };
 }
 
-/** @type {(input: HTMLInputElement) => number | undefined} */
-function timeIn(input) {
+/** @type {(input: HTMLInputElement, rangeStart?: number) => number | undefined} */
+function timeIn(input, rangeStart) {
   if (!input.value.trim()) {
     return undefined;
   }
-  const time = fromInput(input.value);
+  const time = typedTime(input.value, rangeStart);
   if (time === undefined) {
     throw new Error(TIME_EXAMPLES);
   }
@@ -174,12 +176,13 @@ async function planOf(topic, view, signal) {
 /** @type {(plan: Plan, owner: Owner) => unknown[]} */
 function effectOf({ records, uncompared, isHeldBack, to }, { filters }) {
   const notes = [
-    filters.length > 0 && "The function receives only those that match the subscription's filters.",
+    filters.length > 0 && "This count ignores the subscription's filters, which also apply to the replay.",
     isHeldBack && "An open transaction holds back further records, which are not counted. The replay waits for them.",
     to !== undefined && to > Date.now() && "Records that arrive after the start are not replayed.",
   ];
+  const amount = `${filters.length > 0 ? "at most " : ""}${count(records, "record")}`;
   return [
-    h("strong", {}, `This selects ${records ? count(records, "record") : "no record"}${notCompared(uncompared)}.`),
+    h("strong", {}, `This selects ${records ? amount : "no record"}${notCompared(uncompared)}.`),
     notes.filter(Boolean).map((note) => h("small", {}, note)),
   ];
 }

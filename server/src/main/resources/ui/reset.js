@@ -3,7 +3,8 @@
 import { get, offsets, post, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, options, redraw } from './dom.js';
-import { count, fromInput, number, offsetsBetween, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
+import { count, number, offsetsBetween, sum, toInput, ZONE } from './format.js';
+import { TIME_EXAMPLES, typedTime } from './timeinput.js';
 import { readAddress } from './view.js';
 
 const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'Timestamp', offset: 'Offset' };
@@ -65,7 +66,7 @@ export function askForReset(consumer, after, selectedTime) {
 
   async function preview() {
     const current = ++previews;
-    const choice = { target: target.value, time: fromInput(time.value), offset: offset.value.trim() };
+    const choice = { target: target.value, time: typedTime(time.value), offset: offset.value.trim() };
     timeField.hidden = choice.target !== 'time';
     offsetField.hidden = choice.target !== 'offset';
     confirm.disabled = true;

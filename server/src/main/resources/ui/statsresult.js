@@ -18,7 +18,7 @@ import { resultOf } from "./totals.js";
  * @import {Group} from "./totals.js"
  * @import {Go, Span, View} from "./view.js"
  *
- * @typedef {Group & {results: Array<string | undefined>}} Row
+ * @typedef {Group & {results: Array<string | undefined>, rank: number}} Row
  */
 
 const FIRST_ROWS = 100;
@@ -56,7 +56,8 @@ export class StatsResult {
   async show(groups, view, fileName, signal) {
     const rows = sortedRows(groups, view);
     const buckets = bucketsOf(view.by ?? "");
-    const series = seriesIn(rows);
+    const byRecords = view.stats === "count";
+    const series = seriesIn(rows, byRecords);
     const content = buckets && this.#chartContent(series.slice(0, MAX_CHART_GROUPS), view, buckets);
     // Most visits show no chart, so the browser loads uPlot only here.
     const charts = content && (await import("./chart.js"));
@@ -66,7 +67,7 @@ export class StatsResult {
       this.#chart = new charts.Chart(content, (span) => this.#select(span, view));
     }
     if (series.length > MAX_CHART_GROUPS) {
-      const note = `The chart shows the ${MAX_CHART_GROUPS} of ${number(series.length)} values of ${view.group_by} that have the most records.`;
+      const note = `The chart shows the ${MAX_CHART_GROUPS} of ${number(series.length)} values of ${view.group_by} that have the ${byRecords ? "most records" : "highest peaks"}.`;
       this.#chart?.element.append(h("p", { class: "caption" }, note));
     }
     redraw(this.element, this.#chart?.element, rows.length > 0 && tableOf(rows, view, buckets, fileName));
@@ -180,15 +181,21 @@ function sortedRows(groups, view) {
 }
 
 /**
- * Returns the rows with a time, grouped by their names. The names with the most records come first.
+ * Returns the rows with a time, grouped by their names. The names with the most records or with the highest result come
+ * first, because a rare group can be the slowest one.
  *
- * @type {(rows: Row[]) => Row[][]}
+ * @type {(rows: Row[], byRecords: boolean) => Row[][]}
  */
-function seriesIn(rows) {
+function seriesIn(rows, byRecords) {
   const timed = rows.filter((row) => row.time !== undefined);
+  /** @type {(series: Row[]) => number} */
+  const weightOf = (series) =>
+    byRecords
+      ? series.reduce((sum, row) => sum + row.count, 0)
+      : series.reduce((peak, row) => Math.max(peak, row.rank), -Infinity);
   return [...Map.groupBy(timed, (row) => JSON.stringify(row.names)).values()]
-    .map((series) => ({ series, records: series.reduce((sum, row) => sum + row.count, 0) }))
-    .sort((a, b) => b.records - a.records || COLLATOR.compare(String(a.series[0].names), String(b.series[0].names)))
+    .map((series) => ({ series, weight: weightOf(series) }))
+    .sort((a, b) => b.weight - a.weight || COLLATOR.compare(String(a.series[0].names), String(b.series[0].names)))
     .map(({ series }) => series);
 }
 
@@ -247,10 +254,5 @@ function tableOf(rows, view, buckets, fileName) {
     redraw(more, hidden > 0 && button(`More rows (${number(hidden)})`, () => showRows(5 * shown)));
   }
   showRows(FIRST_ROWS);
-  return h(
-    "div",
-    { class: "rows" },
-    scroller,
-    h("p", {}, more, " ", button("Export these rows as CSV", exportRows)),
-  );
+  return h("div", { class: "rows" }, scroller, h("p", {}, more, " ", button("Export these rows as CSV", exportRows)));
 }

@@ -1,7 +1,7 @@
 /** Views for subscriptions. */
 
 import { get, getIfKnown, list, post, put, remove, segment, topicId, topicPath, user } from './api.js';
-import { askToRedrive, deadLetterFacts, deadLetterTopic, ownerOf } from './deadletters.js';
+import { askToRedrive, deadLetterFacts, deadLetterTopic, linkToPending, ownerOf } from './deadletters.js';
 import { ask, requireSame, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, link, numeric, PARTITION, redraw, table, textInput, title } from './dom.js';
 import { AGE_NOTE, count, moment, number, roughDuration, sum, words } from './format.js';
@@ -24,9 +24,10 @@ export const stateText = (subscription) => (subscription.replay ? replayText(sub
 export const lastError = ({ reason, partitions, redrive }) =>
   errorText(reason ?? partitions.map((partition) => partition.last_error).find(Boolean) ?? (redrive?.last_error && `Redrive: ${redrive.last_error}`));
 
-export function lagText({ partitions }) {
+/** The lag of a replay includes the records that it will skip. */
+export function lagText({ partitions, replay }) {
   const seconds = Math.max(0, ...partitions.map((partition) => partition.lag_seconds));
-  return `${count(sum(partitions, 'lag'), 'record')}${seconds ? `, ${roughDuration(seconds * 1000)}` : ''}`;
+  return `${count(sum(partitions, 'lag'), replay ? 'offset' : 'record')}${seconds ? `, ${roughDuration(seconds * 1000)}` : ''}`;
 }
 
 /** Shows the subscriptions of all topics. */
@@ -83,6 +84,7 @@ async function subscriptionView(names, refresh) {
   const [allowed, allowedOnLetters, idOfTopic, replay] = await Promise.all([topicRights(topic), topicRights(letters), topicId(topic),
     mayHaveReplay(subscription) && getIfKnown(`${pathOf(names)}-replay`)]);
   const mayReadLetters = allowedOnLetters.includes('READ');
+  const pendingLink = mayReadLetters && await linkToPending(subscription);
   const { partitions } = subscription;
   const skipped = sum(partitions, 'skipped');
   const retries = partitions.filter((each) => each.retry_at).map((each) => Date.parse(each.retry_at));
@@ -113,7 +115,7 @@ async function subscriptionView(names, refresh) {
       ['Maximum attempts', number(subscription.tries)],
       ...(subscription.replay && subscription.dead_letters
         ? [['Dead letters', [`${number(sum(partitions, 'dead_letters'))} from this replay, in `, mayReadLetters ? link('topics', letters) : letters]]]
-        : deadLetterFacts(subscription, mayReadLetters)),
+        : deadLetterFacts(subscription, mayReadLetters, pendingLink)),
       replay?.replay && ['Replay', [h('a', { href: subscriptionLink(replay).hash }, replayText(replay)), `; ${rangeText(replay.replay)}`, replay.state !== 'DONE' && lastError(replay)]],
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before they were delivered`],
     ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset, replay or redrive')),

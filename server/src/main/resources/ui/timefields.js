@@ -1,7 +1,8 @@
 // @ts-check
 
 import { h, textInput } from "./dom.js";
-import { fromInput, isDay, startOf, TIME_EXAMPLES, toInput } from "./format.js";
+import { fromInput, isDay, startOf, toInput } from "./format.js";
+import { TIME_EXAMPLES, typedTime } from "./timeinput.js";
 import { withinApi } from "./times.js";
 
 /** @import {Go, View} from './view.js' */
@@ -75,13 +76,16 @@ export class TimeFields {
   }
 
   #readEnds() {
-    const times = this.ends.map((input) => fromInput(input.value));
+    const start = typedTime(this.ends[0].value);
+    const times = [start, typedTime(this.ends[1].value, start)];
     const [from, to] = times.map((time) => time && withinApi(time));
     const unread = this.ends.find((input, i) => input.value.trim() && times[i] === undefined);
     const wrong = unread ?? (to !== undefined && to <= (from ?? 0) ? this.ends[1] : undefined);
     this.ends.forEach((input) => (input.ariaInvalid = input === wrong ? "true" : null));
     if (wrong) {
-      this.complain(`The time range was not applied. ${unread ? TIME_EXAMPLES : OUT_OF_ORDER}`);
+      this.complain(
+        `${wrong.ariaLabel} is invalid, so the last change was not applied. ${unread ? TIME_EXAMPLES : OUT_OF_ORDER}`,
+      );
     } else {
       this.go({ from, to });
     }

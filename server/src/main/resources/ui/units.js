@@ -58,7 +58,8 @@ export function configText(name, value) {
   return `${BigInt(value) / length} ${unit}${BigInt(value) === length ? '' : 's'}`;
 }
 
-function milliseconds(text) {
+/** Returns the length of a duration such as 1h30m; undefined for another string. */
+export function milliseconds(text) {
   if (!/^(\d{1,19} *[a-z]+ *)+$/.test(text)) {
     return undefined;
   }

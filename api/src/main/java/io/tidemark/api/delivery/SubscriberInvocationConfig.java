@@ -53,7 +53,8 @@ public record SubscriberInvocationConfig(
         return FunctionUrl.parse(function).isPresent()
                 ? Optional.empty()
                 : Optional.of("On this server, the function must be a URL that accepts POST requests, such as"
-                        + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations. A port is 1 to 65535.");
+                        + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations. It must begin with http://"
+                        + " or https://, and have a valid host and port.");
     }
 
     /**

@@ -71,8 +71,9 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
         return withPoint.stream()
                 .findFirst()
                 .filter(any -> withPoint.stream().allMatch(text -> text.matches("-?[1-9]\\d{0,2}\\.\\d{3}")))
-                .map(example -> "In " + condition.path() + ", the point of \"" + example
-                        + "\" counts as the decimal mark." + " If it separates thousands, add --decimal-mark comma.");
+                .map(example ->
+                        "In " + condition.path() + ", the point of \"" + example + "\" counts as the decimal separator."
+                                + " If it separates thousands, add --decimal-mark comma.");
     }
 
     private Stream<String> texts(Condition condition) {

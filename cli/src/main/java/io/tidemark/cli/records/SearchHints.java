@@ -241,7 +241,7 @@ final class SearchHints {
                         comparable.addObject().putArray(operator).add(side).add(bound));
         String example = values.get(0).asText().replaceFirst("(?s)^(.{" + MAX_SHOWN_CHARS + "}).+", "$1…");
         boolean isDate = bound.asText().matches("\\d{4}-.*");
-        return Optional.of("The field " + field.name() + " is a text, such as \"" + example
+        return Optional.of("The field " + field.name() + " is a string, such as \"" + example
                         + "\". The search cannot compare that with " + bound.asText() + "."
                         + (isDate ? " To select records by their timestamp, use --from and --to." : ""))
                 .filter(any -> !newest.sampleHas(field.path(), comparable).orElse(true));

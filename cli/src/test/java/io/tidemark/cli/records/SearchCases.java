@@ -62,7 +62,7 @@ public final class SearchCases {
         shop    | 'town=Oslo'                       | 3         | --grep=town=Oslo
         shop    | user.di=7                         | No recent record has the field user.di. Did you mean user.id?
         shop    | sum>1 and City=Oslo               | No recent record has the field City. Did you mean city?
-        shop    | city>5                            | The field city is a text, such as 'a=b+c'
+        shop    | city>5                            | The field city is a string, such as 'a=b+c'
         shop    | city>5 and nothing=1              | No recent record has the field nothing.
         shop    | sum>1000                          | -
         shop    | city='Oslo' 20                    | 2         | --where=city=Oslo | --grep=20
@@ -164,7 +164,7 @@ public final class SearchCases {
         rows    | 'order paid'                      | 0         | --grep=order paid
         rows    | Zürich                            | 1         | --grep=Zürich
         rows    | 'Origin Stat'=Texas               | Did you mean Origin State? | --where=Origin Stat=Texas
-        rows    | at>5                              | The field at is a text, such as 'soon'
+        rows    | at>5                              | The field at is a string, such as 'soon'
         rows    | price>1000                        | -
         proto   | cents>100                         | 0
         proto   | paid=false                        | 1 2
@@ -175,7 +175,7 @@ public final class SearchCases {
         proto   | cent>100                          | Did you mean cents?
         paid    | amount>1500                       | -
         paid    | amount!=7                         | 0 1 2 3 ~ amount!=7 also finds each value that it cannot compare
-        counts  | n>500                             | 1 ~ the point of '1.200' counts as the decimal mark
+        counts  | n>500                             | 1 ~ the point of '1.200' counts as the decimal separator
         counts  | n>1000                            | If it separates thousands
         counts  | kg>1                              | 0
         paid    | city=Paris or ctiy=Oslo           | 2 ~ No recent record has the field ctiy. Did you mean city?

@@ -116,8 +116,8 @@ class SearchCommandsIT {
         read rows --where=price>1 --from=2030-01-01                     | The range has no records.
         read rows --grep=Texas --from=2030-01-01                        | The range has no records.
         read rows --grep=texas                                          | -i ignores case
-        read rows --filters=[{"value":{"b":[{"numeric":[">",0]}]}}]     | The field b is a text, such as "2"
-        read rows --filters=[{"value":{"b":[1]}}]                       | The field b is a text, such as "2"
+        read rows --filters=[{"value":{"b":[{"numeric":[">",0]}]}}]     | The field b is a string, such as "2"
+        read rows --filters=[{"value":{"b":[1]}}]                       | The field b is a string, such as "2"
         read longs --key=42                                             | use --key base64:AAAAAAAAACo=
         read shop --key=42                                              | No records match.
         histogram rows --where=prize>1                                  | Did you mean price?

@@ -166,6 +166,47 @@ class DeliveryPageIT extends PageWithLogins {
     }
 
     @Test
+    void replayOfASearchWithoutATimeRangeCoversAllTimes() {
+        writeAt("09:00", "city=Oslo n=1");
+        write(topic, "city=Oslo n=2");
+        subscribe();
+        open(ADMIN, "topics/" + topic + "?tab=consumers&search=city%3DOslo");
+
+        user.click("Replay");
+
+        user.sees("dialog", "This selects 2 records.");
+    }
+
+    @Test
+    @Nightly
+    void countOfAReplayIsAnUpperBoundIfTheSubscriptionHasFilters() {
+        write(topic, "tea");
+        admin.json("PUT", path, "{'function':'" + url + "/works','filters':[{'value':{'id':[1]}}]}");
+        open(ADMIN, view);
+
+        user.click("Replay");
+
+        user.sees("dialog", "This selects at most 1 record.");
+    }
+
+    @Test
+    @Nightly
+    void countOfDeadLettersLinksToThoseThatNoRedriveHasSent() {
+        subscribe();
+        write(topic, "bad");
+        awaitPending(1);
+        admin.json("POST", path + ":redrive", "{}");
+        ConditionWaiter.until(
+                () -> admin.json("GET", path, "").at("/redrive/failed_again").asInt(), failed -> failed == 1);
+        open(ADMIN, view);
+
+        user.click("1 to redrive");
+
+        user.sees("#panel-0 [role=status]", "1 record");
+        assertThat(user.texts(".records .offset")).containsExactly("1");
+    }
+
+    @Test
     void wrongSearchOfAReplayIsExplainedInTheWordsOfTheForm() throws IOException {
         subscribe();
         open(ADMIN, view);

@@ -178,6 +178,27 @@ class FindPageIT extends PageWithLogins {
         seesOffsets("0");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+        timeout or reset      ; and enter timeout|reset
+        timeout exhausted     ; and enter timeout.*exhausted
+        level:error           ; write level=error
+        level in (warn,error) ; write level=warn or level=error
+        level=warn,error      ; write level=warn or level=error
+        level=warn|error      ; write level=warn or level=error
+        -health               ; omit records with "health", enter that text in "Exclude"
+        not level=error       ; Search for level!=error instead
+        """)
+    @Nightly
+    void searchInTheSyntaxOfAnotherToolGetsAHint(String typed, String hint) {
+        String topic = newTopic("service", 1);
+        write(topic, 0, 0, text("k"), "{'level':'error','status':503,'msg':'timeout, pool exhausted'}");
+
+        open(ADMIN, "topics/" + topic + "?search=" + encode(typed));
+
+        user.sees("#panel-0", hint);
+    }
+
     @Test
     @Nightly
     void nameWithASpaceGetsItsQuotesWithAClick() throws IOException {
@@ -295,6 +316,13 @@ class FindPageIT extends PageWithLogins {
         seesBars("30 Oct 2022, 02:00:00 UTC+2 – 30 Oct 2022, 02:00:00 UTC+1: 1 record; "
                 + "30 Oct 2022, 02:00:00 UTC+1 – 30 Oct 2022, 03:00:00 UTC+1: 1 record");
         user.looksAt("repeated-hour");
+
+        zoomTo("2022-10-30 02:10", "02:40");
+        browser.await("document.querySelector('[aria-label=From]').value === '2022-10-30 02:10:00+02:00'");
+        assertThat(browser.run("(e => e.scrollWidth <= e.clientWidth)(document.querySelector('[aria-label=From]'))")
+                        .booleanValue())
+                .as("the offset is visible")
+                .isTrue();
     }
 
     private void zoomTo(String from, String to) {
@@ -320,7 +348,7 @@ class FindPageIT extends PageWithLogins {
         user.looksAt("no-such-field");
 
         user.fill("Search", "price>1");
-        user.sees(HINTS, "The time range has no records.");
+        user.sees(HINTS, "The range has no records.");
     }
 
     @Test

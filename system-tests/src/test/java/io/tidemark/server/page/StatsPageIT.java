@@ -320,6 +320,17 @@ class StatsPageIT extends PageWithLogins {
         assertThat(user.texts(CELLS)).isEmpty();
     }
 
+    @Test
+    @Nightly
+    void chartOfManyGroupsShowsARareGroupWithTheHighestPeak() {
+        writeValues(28, n -> n == 27 ? "{'route':'rare','ms':30000}" : "{'route':'r%d','ms':%d}".formatted(n % 9, n));
+
+        open(ADMIN, "topics/" + topic + "?stats=p99&of=ms&group_by=route&by=1h");
+
+        user.sees(".lines", "8 of 10 values of route that have the highest peaks");
+        assertThat(user.texts(".names > span")).hasSize(8).contains("rare");
+    }
+
     private void writeValues(int count, IntFunction<String> value) {
         String entry = "{'id':'%d','partition_id':%d,'timestamp':'%s','value':{'type':'JSON','data':%s}}";
         String entries = IntStream.range(0, count)

@@ -316,6 +316,40 @@ class ViewPageIT extends PageWithLogins {
         assertThat(browser.text(CAPTION)).startsWith("20 May 2026:");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        2026-05-20 02:00      | 02:07                     | 7 records
+        1779242400000         | 1779242700                | 5 records
+        20 May 2026, 02:00:00 | 2026-05-20 04:03+02:00    | 3 records
+        2026-05-20 02:00 UTC  | 20 May 2026, 02:04:00     | 4 records
+        """)
+    @Nightly
+    void timeFieldsTakeTheFormsOfTheCliAndOfTheTable(String from, String to, String records) throws IOException {
+        writeMinutes(0, 180);
+        open(ADMIN, "topics/" + topic);
+
+        user.fill("From", from);
+        browser.press("Tab");
+        browser.type(to);
+        browser.press("Enter");
+
+        agreeOn(records);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-90m, 2026-05-20 01:30:00", "2 days ago, 2026-05-18 03:00:00", "yesterday 09:30, 2026-05-19 09:30:00"})
+    @Nightly
+    void relativeTimeBecomesAnAbsoluteOne(String typed, String shown) throws IOException {
+        writeMinutes(0, 180);
+        open(ADMIN, "topics/" + topic);
+        browser.run("void (Date.now = () => Date.parse('2026-05-20T03:00Z'))");
+
+        user.fill("From", typed);
+        browser.press("Enter");
+
+        ConditionWaiter.until(() -> valueOf("[aria-label=From]"), shown::equals);
+    }
+
     @Test
     @Nightly
     void laterFromLeavesToAloneUntilThatIsTyped() throws IOException {
@@ -325,7 +359,7 @@ class ViewPageIT extends PageWithLogins {
         user.fill("From", "2026-05-20 02:00");
         browser.press("Tab");
 
-        user.sees(CAPTION, "The time range was not applied");
+        user.sees(CAPTION, "To is invalid, so the last change was not applied");
         assertThat(address()).endsWith(FIRST_HOUR);
         browser.type("2026-05-20 02:07");
         browser.press("Enter");

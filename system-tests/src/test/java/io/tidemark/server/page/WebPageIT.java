@@ -320,6 +320,36 @@ class WebPageIT {
                 .containsExactly("tea", "=1+1,\"é\"\n", "");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"order=time", "partition=0&offset=0"})
+    @Nightly
+    void csvHasTheChosenColumnsWithTheBytesOfTheCommand(String selection, @TempDir Path downloads) throws IOException {
+        String topic = "chosen-" + selection.length();
+        open("/#/groups");
+        send("POST", "/topics", "{topic_name: '" + topic + "'}");
+        write(
+                topic,
+                "{key: {type: 'STRING', data: 'k'}, value: {type: 'JSON',"
+                        + " data: {time: 5, route: '=1+1', user: {id: 7, city: 'Oslo, NO'}, tags: ['a', 'b']}}}");
+        write(topic, "{value: {type: 'STRING', data: 'route=/pay time=6'}}");
+        write(topic, "{value: {type: 'STRING', data: 'no fields'}}");
+        open("/#/topics/" + topic + "?" + selection + "&fields=route,time,user.city,tags");
+
+        export("csv", downloads);
+
+        assertThat(Files.readString(downloaded(downloads, topic + ".csv")))
+                .startsWith("time,partition,offset,key,route,value.time,user.city,tags\n")
+                .hasLineCount(4)
+                .isEqualTo(CommandResult.of(
+                                "read",
+                                topic,
+                                "--format=csv",
+                                "--fields=key,route,time,user.city,tags",
+                                "--zone=UTC",
+                                "--url=" + url)
+                        .out());
+    }
+
     @Test
     @Nightly
     void csvHasTheBytesOfTheCommand(@TempDir Path downloads) throws IOException {
