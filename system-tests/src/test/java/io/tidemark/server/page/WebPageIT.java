@@ -721,7 +721,7 @@ class WebPageIT {
         browser.click(".iceberg .field input");
         browser.type("id long, note string /<img>, price");
         browser.click(".iceberg button");
-        awaitText(".iceberg .problem", "'price' is no column");
+        awaitText(".iceberg .problem", "'price' is not a valid column declaration");
         browser.run("document.querySelector('.iceberg .field input').value += ' decimal(9,2)'");
         browser.click(".iceberg button");
         awaitText(".iceberg dl", "Active");
