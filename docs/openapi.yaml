@@ -1172,7 +1172,7 @@ paths:
               schema: {type: string, format: binary}
             text/event-stream:
               schema:
-                description: events whose data is a record, as in `data` of the JSON answer
+                description: events whose data is a record, as in `data` of the JSON response
                 type: string
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
