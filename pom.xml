@@ -18,6 +18,7 @@
   <modules>
     <module>storage</module>
     <module>schemas</module>
+    <module>wire</module>
     <module>api</module>
     <module>functions</module>
     <module>lake</module>
@@ -335,6 +336,11 @@
         <artifactId>tidemark-storage</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-wire</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>joda-time</groupId>

@@ -14,7 +14,7 @@ cd "$(dirname "$0")/.."
 . benchmarks/pairs.sh
 python=$(.ci/conda-folder duckdb python-duckdb=1.5.1 urllib3 zstd)/bin/python
 ./tidemark --version >/dev/null # builds
-./mvnw -q -B test-compile dependency:build-classpath -Dmdep.outputFile=target/test-classpath -pl clients/java >&2
+./mvnw -q -B test-compile dependency:build-classpath -Dmdep.outputFile=target/test-classpath -pl clients/java -am >&2
 last_release=$(.ci/build-release last)/tidemark
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT

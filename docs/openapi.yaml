@@ -962,18 +962,7 @@ paths:
           content:
             application/json:
               schema:
-                type: object
-                required: [topics_with_table, dead_letter_topics, hidden_dead_letter_topics]
-                properties:
-                  topics_with_table: {type: array, items: {type: string}, description: "The topics that have an Iceberg table, among this topic and the topics named like those in `dead_letter_topics`. The list can include deleted topics and damaged tables."}
-                  dead_letter_topics:
-                    description: |
-                      All topics named `dlq.*` or `TOPIC.SUBSCRIPTION.dead`, and the dead-letter topics of the latter. A
-                      dead letter's headers identify its source topic.
-                    type: array
-                    items: {type: string}
-                  hidden_dead_letter_topics: {type: integer, minimum: 0, description: "the number of additional dead-letter topics that the caller is not allowed to see"}
-                additionalProperties: false
+                $ref: "#/components/schemas/Copies"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2268,27 +2257,7 @@ paths:
         content:
           application/json:
             schema:
-              type: object
-              required: [topic_name]
-              additionalProperties: false
-              properties:
-                topic_name: {type: string}
-                partition_id: {$ref: "#/components/schemas/PartitionId"}
-                timestamp: {$ref: "#/components/schemas/TimestampText"}
-                offset: {$ref: "#/components/schemas/Offset"}
-                validate_only: {type: [boolean, "null"], description: only report what the request would do}
-                allow: {$ref: "#/components/schemas/AllowSkip"}
-                partitions:
-                  type: array
-                  items:
-                    type: object
-                    required: [partition_id, offset]
-                    additionalProperties: false
-                    properties:
-                      partition_id: {$ref: "#/components/schemas/PartitionId"}
-                      offset: {$ref: "#/components/schemas/Offset"}
-              examples:
-                - {topic_name: orders, timestamp: "2026-12-21T09:30:00Z"}
+              $ref: "#/components/schemas/OffsetReset"
       responses:
         "200":
           description: the new offsets
@@ -2551,7 +2520,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: "#/components/schemas/Quota"
+              $ref: "#/components/schemas/QuotaChange"
       responses:
         "204":
           description: the change was stored and is in effect on this server
@@ -3816,251 +3785,15 @@ components:
       required: [mode]
       properties:
         mode: {type: string, enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT]}
-    Cost:
-      type: object
-      required: [kind, metadata, is_billed, dollars_per_month, recent_dollars_per_month, causes, servers, missing_servers, capacity, clients]
-      properties:
-        kind: {const: Cost}
-        metadata: {type: object}
-        is_billed: {type: boolean, description: false if the data is on the server's own machine. The prices are then no forecast.}
-        dollars_per_month: {type: number, description: "at each server's mean rate since its start, or in the last week"}
-        recent_dollars_per_month: {type: number, description: at the rate of each server's last whole minute}
-        causes:
-          type: array
-          description: the most expensive first
-          items:
-            type: object
-            required: [cause, description, dollars_per_month, recent_dollars_per_month]
-            properties:
-              cause: {type: string, description: "a name that stays, such as uploads or appends. Later releases can add names."}
-              description: {type: string}
-              dollars_per_month: {type: number}
-              recent_dollars_per_month: {type: number}
-        servers:
-          type: array
-          items:
-            type: object
-            required: [address, seconds, dollars_per_month, recent_dollars_per_month]
-            properties:
-              address: {type: string, description: where Kafka clients reach the server}
-              seconds: {type: integer, format: int64, description: the time that its mean and its peak cover}
-              dollars_per_month: {type: number}
-              recent_dollars_per_month: {type: number}
-              peak_write_units: {type: number, description: units a second in the busiest minute; absent in the first minute}
-              peak_read_units: {type: number}
-        missing_servers:
-          type: array
-          description: the addresses of live servers that have just started
-          items: {type: string}
-        capacity:
-          type: [object, "null"]
-          description: the fixed capacity to buy; null if the data is not billed, or if the peak of a server is not known
-          required: [peak_write_units, peak_read_units, write_units, read_units, on_demand_dollars_per_month, fixed_dollars_per_month, saved_dollars_per_month]
-          properties:
-            peak_write_units: {type: number, description: the sum of the servers' peaks}
-            peak_read_units: {type: number}
-            write_units: {type: integer, format: int64}
-            read_units: {type: integer, format: int64}
-            on_demand_dollars_per_month: {type: number, description: the table's part of the bill}
-            fixed_dollars_per_month: {type: number}
-            saved_dollars_per_month: {type: number, description: negative if on demand is cheaper}
-        ceiling:
-          type: object
-          required: [saved_dollars_per_month]
-          properties:
-            saved_dollars_per_month: {type: number, description: "an estimate of what `--max-early-flushes 0` would save."}
-        clients:
-          type: array
-          description: the Kafka clients with the most requests that did not wait for the commit interval
-          maxItems: 10
-          items:
-            type: object
-            required: [client_id, address, cause, requests, last_request]
-            properties:
-              client_id: {type: string, maxLength: 100, description: the start of any text that the client has chosen. Escape it before you show it.}
-              address: {type: string}
-              cause: {type: string, description: "prompt, bulk, narrow, probe or immediate. Later releases can add names."}
-              slowed_by_ceiling: {type: string, description: "yes, no or maybe. A client with the cause probe is slowed if it waits for its answers."}
-              requests: {type: integer, format: int64}
-              last_request: {type: string, format: date-time}
-    Rights:
-      type: object
-      required: [kind, metadata, may_create_topics, cluster_operations]
-      properties:
-        kind: {const: Rights}
-        metadata: {type: object}
-        may_create_topics: {type: boolean, description: true if the caller may create a topic with at least one name}
-        may_create_queues: {type: boolean, description: true if the caller may read at least one topic and one group}
-        may_register_schemas: {type: boolean, description: true if the caller may write to at least one topic}
-        cluster_operations: {type: array, items: {type: string}}
-        topic_operations: {type: array, items: {type: string}, description: only with `topic_name`}
-        group_operations: {type: array, items: {type: string}, description: only with `group_id`}
-    ServerList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: ServerList}
-        metadata: {type: object}
-        version: {type: string, description: "the release of the server that answers, as in `tidemark --version`"}
-        certificate_expiry:
-          type: string
-          format: date-time
-          description: when the certificate of the server that answers ends; absent without TLS
-        data:
-          type: array
-          items:
-            type: object
-            required: [broker_id, address, rack, is_self]
-            properties:
-              broker_id: {type: integer}
-              address: {type: string, description: host and port for Kafka clients}
-              rack: {type: [string, "null"]}
-              is_self: {type: boolean, description: true for the server that answers}
-    Quota:
+    QuotaChange:
+      description: Changes the quota of a user, of a client id, or of both. A null rate is removed, and an absent one is kept.
       type: object
       additionalProperties: false
       properties:
-        user_name: {type: [string, "null"], description: The empty name means the default of all users.}
-        client_id: {type: [string, "null"], description: The empty id means the default of all client ids.}
-        producer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: bytes written in a second}
-        consumer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: bytes read in a second}
-    QuotaList:
-      type: object
-      required: [kind, metadata, data, throttled]
-      properties:
-        kind: {const: QuotaList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Quota"
-        throttled:
-          type: array
-          description: whom the server that answers has throttled in the last hour; the latest 100 for each kind of quota
-          items:
-            type: object
-            required: [user_name, client_id, quota, byte_rate, throttled_ms, throttled_until]
-            properties:
-              user_name: {type: [string, "null"], description: null if all users share the quota}
-              client_id: {type: [string, "null"], description: null if all client ids share the quota}
-              quota: {type: string, description: "`producer_byte_rate` or `consumer_byte_rate`"}
-              byte_rate: {type: integer, format: int64}
-              throttled_ms: {type: integer, format: int64, description: the sum of all throttle times}
-              throttled_until: {type: string, format: date-time}
-    SubscriptionNameList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: SubscriptionNameList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            type: object
-            required: [topic_name, subscription_name]
-            properties:
-              topic_name: {type: string}
-              subscription_name: {type: string}
-    UserList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: UserList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            type: object
-            required: [user_name]
-            properties:
-              user_name: {type: string}
-    NewPassword:
-      type: object
-      required: [password]
-      additionalProperties: false
-      properties:
-        password: {type: string, minLength: 1, maxLength: 1024}
-        must_exist: {type: boolean, description: true to get status 404 instead of adding a missing user}
-    AclList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaAclList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/AclRule"
-    AclBatch:
-      type: object
-      required: [data]
-      additionalProperties: false
-      properties:
-        data:
-          type: array
-          maxItems: 500
-          items:
-            $ref: "#/components/schemas/AclRule"
-    AclRule:
-      type: object
-      required: [principal, permission, operation, resource_type, resource_name, pattern_type]
-      additionalProperties: false
-      properties:
-        principal:
-          description: "`User:NAME`, `User:jwt:SUBJECT`, or `User:*` for all who have logged in"
-          type: string
-        permission: {type: string, enum: [ALLOW, DENY]}
-        operation:
-          description: one of Kafka's operations, such as READ, DESCRIBE_CONFIGS or ALL
-          type: string
-        resource_type:
-          description: one of Kafka's resource types, such as TOPIC, GROUP, TRANSACTIONAL_ID or CLUSTER
-          type: string
-        resource_name:
-          description: "`*` means all names; the cluster is `kafka-cluster`"
-          type: string
-        pattern_type: {type: string, enum: [LITERAL, PREFIXED]}
-        host:
-          description: the IP address of the client; `*` or absent for all
-          type: string
-    ConsumerGroupList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaConsumerGroupList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/ConsumerGroup"
-    ConsumerGroup:
-      type: object
-      required: [kind, metadata, cluster_id, consumer_group_id, is_simple, state, consumer_count]
-      properties:
-        kind: {const: KafkaConsumerGroup}
-        metadata: {type: object}
-        cluster_id: {type: string}
-        consumer_group_id: {type: string}
-        is_simple: {type: boolean, description: true if the group has only committed offsets and never had members}
-        partition_assignor: {type: string}
-        state: {type: string, examples: [STABLE]}
-        consumer_count: {type: integer}
-        authorized_operations: {type: array, items: {type: string}, description: what the caller may do with the group}
-        lag: {type: integer, format: int64, description: "only in the list of a topic: the lag in that topic"}
-        consumers: {type: object}
-        lags: {type: object}
-        lag_summary: {$ref: "#/components/schemas/Related"}
-        coordinator: {$ref: "#/components/schemas/Related"}
-    ConsumerList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaConsumerList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Consumer"
+        user_name: {type: [string, "null"], description: An empty string stands for the default of all users.}
+        client_id: {type: [string, "null"], description: An empty string stands for the default of all client ids.}
+        producer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: Bytes written per second.}
+        consumer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: Bytes read per second.}
     GroupMember:
       description: One consumer. Generated Java clients cannot return a type with the name Consumer.
       allOf:
@@ -4068,131 +3801,10 @@ components:
         - type: object
           properties:
             kind: {type: string}
-    Consumer:
-      type: object
-      required: [kind, metadata, cluster_id, consumer_group_id, consumer_id, client_id, host]
-      properties:
-        kind: {const: KafkaConsumer}
-        metadata: {type: object}
-        cluster_id: {type: string}
-        consumer_group_id: {type: string}
-        consumer_id: {type: [string, "null"]}
-        instance_id: {type: [string, "null"]}
-        client_id: {type: [string, "null"]}
-        host: {type: string}
-        assignments:
-          type: array
-          items:
-            type: object
-            properties:
-              topic_name: {type: string}
-              partition_id: {$ref: "#/components/schemas/PartitionId"}
-    ConsumerLagList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaConsumerLagList}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/ConsumerLag"
-    ConsumerLag:
-      type: object
-      required: [kind, metadata, cluster_id, topic_name, partition_id, current_offset, log_end_offset, lag]
-      properties:
-        kind: {const: KafkaConsumerLag}
-        metadata: {type: object}
-        cluster_id: {type: string}
-        consumer_group_id: {type: string}
-        topic_name: {type: string}
-        partition_id: {$ref: "#/components/schemas/PartitionId"}
-        current_offset: {$ref: "#/components/schemas/Offset"}
-        log_end_offset: {$ref: "#/components/schemas/Offset"}
-        lag: {$ref: "#/components/schemas/Offset"}
-        consumer_id: {type: [string, "null"]}
-        instance_id: {type: [string, "null"]}
-        client_id: {type: [string, "null"]}
-    ConsumerBacklog:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaConsumerBacklog}
-        metadata: {type: object}
-        data:
-          type: array
-          items:
-            type: object
-            required: [topic_name, partition_id, current_offset, log_end_offset, lag]
-            properties:
-              kind: {const: KafkaConsumerLag}
-              metadata: {type: object}
-              cluster_id: {type: string}
-              consumer_group_id: {type: string}
-              topic_name: {type: string}
-              partition_id: {$ref: "#/components/schemas/PartitionId"}
-              current_offset:
-                description: null without a commit. Then every record counts as lag
-                type: [integer, "null"]
-                format: int64
-              log_end_offset: {$ref: "#/components/schemas/Offset"}
-              lag: {$ref: "#/components/schemas/Offset"}
-              consumer_id: {type: [string, "null"]}
-              instance_id: {type: [string, "null"]}
-              client_id: {type: [string, "null"]}
-    ConsumerGroupLagSummary:
-      type: object
-      required: [kind, metadata, cluster_id, consumer_group_id, max_lag, total_lag]
-      properties:
-        kind: {const: KafkaConsumerGroupLagSummary}
-        metadata: {type: object}
-        cluster_id: {type: string}
-        consumer_group_id: {type: string}
-        max_lag_topic_name: {type: [string, "null"]}
-        max_lag_partition_id: {type: [integer, "null"]}
-        max_lag_consumer_id: {type: [string, "null"]}
-        max_lag_instance_id: {type: [string, "null"]}
-        max_lag_client_id: {type: [string, "null"]}
-        max_lag_consumer: {type: [object, "null"], description: a link to the member that reads the partition}
-        max_lag_partition: {type: [object, "null"], description: a link to the partition}
-        max_lag: {$ref: "#/components/schemas/Offset"}
-        total_lag: {$ref: "#/components/schemas/Offset"}
-    ConsumerGroupOffsetList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaConsumerGroupOffsetList}
-        metadata: {type: object}
-        data:
-          type: array
-          items: {$ref: "#/components/schemas/Move"}
-    Move:
-      description: what a seek does in one partition. The counts are offsets.
-      type: object
-      properties:
-        topic_name: {type: string}
-        partition_id: {$ref: "#/components/schemas/PartitionId"}
-        offset: {$ref: "#/components/schemas/Offset"}
-        previous_offset: {type: [integer, "null"], format: int64}
-        skipped: {type: integer, format: int64}
-        read_again: {type: integer, format: int64}
-    Moves:
-      description: only in the answer to a seek to a time
-      type: array
-      items: {$ref: "#/components/schemas/Move"}
-    AllowSkip:
-      description: Without `skip_records`, a seek to a time that skips waiting records is refused with CONSENT_NEEDED.
-      type: [array, "null"]
-      items: {$ref: "#/components/schemas/Consent"}
     Offset:
       type: integer
       format: int64
       minimum: 0
-    OffsetOrNone:
-      description: '-1 means no offset'
-      type: integer
-      format: int64
-      minimum: -1
     TimestampOrNone:
       description: epoch milliseconds; -1 means no timestamp
       type: integer
@@ -4213,14 +3825,6 @@ components:
     PartitionId:
       type: integer
       format: int32
-    IsolationLevel:
-      enum: [read_uncommitted, read_committed]
-    Format:
-      description: |
-        `auto` returns JSON objects and arrays as JSON, other text as STRING, and everything else as BINARY. With
-        `binary`, a key or value is not decoded with its schema.
-      enum: [auto, binary, string, json]
-      default: auto
     PayloadType:
       description: |
         * `BINARY`: a base64 string.
@@ -4255,17 +3859,6 @@ components:
         | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
         | COMPACTED_TOPIC_HAS_RECORDS | a compacted topic cannot get more partitions while it has records |
       type: string
-    Allow:
-      description: |
-        What the caller agrees to. If a request has this list, even an empty one, a change that can delete data or move
-        keys is refused with CONSENT_NEEDED unless the list names it. Without the list, the request is the caller's own
-        choice. A topic without records needs no confirmation, unless rows of its table would expire. See
-        `docs/reference/configs.md#changes-that-require-confirmation`.
-      type: [array, "null"]
-      maxItems: 3
-      items: {$ref: "#/components/schemas/Consent"}
-    Consent:
-      enum: [lower_retention, other_cleanup_policy, more_partitions, skip_records]
     Problem:
       type: object
       required: [error_code, message]
@@ -4327,769 +3920,6 @@ components:
         high_watermark:
           $ref: "#/components/schemas/Offset"
       additionalProperties: false
-    Metadata:
-      type: object
-      required: [self, resource_name]
-      properties:
-        self:
-          description: the URL without the server
-          type: string
-        resource_name: {type: string}
-      additionalProperties: false
-    ListMetadata:
-      type: object
-      required: [self, next]
-      properties:
-        self: {type: string}
-        next:
-          description: the URL of the next page; null on the last page
-          type: [string, "null"]
-      additionalProperties: false
-    Related:
-      type: object
-      required: [related]
-      properties:
-        related: {type: string}
-      additionalProperties: false
-    Cluster:
-      type: object
-      required: [kind, metadata, cluster_id, topics, consumer_groups, acls, brokers, broker_configs, partition_reassignments]
-      properties:
-        kind: {const: KafkaCluster}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topics:
-          $ref: "#/components/schemas/Related"
-        consumer_groups: {$ref: "#/components/schemas/Related"}
-        acls: {$ref: "#/components/schemas/Related"}
-        brokers: {$ref: "#/components/schemas/Related"}
-        broker_configs: {$ref: "#/components/schemas/Related"}
-        partition_reassignments: {$ref: "#/components/schemas/Related"}
-      additionalProperties: false
-    ClusterList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaClusterList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          minItems: 1
-          maxItems: 1
-          items:
-            $ref: "#/components/schemas/Cluster"
-      additionalProperties: false
-    NewTopic:
-      type: object
-      required: [topic_name]
-      properties:
-        topic_name:
-          description: 1 to 249 letters, digits, '.', '_' and '-'
-          type: string
-        partitions_count:
-          description: 1 to 1,000; if it is absent or -1, the topic has 1 partition
-          type: [integer, "null"]
-          format: int32
-        replication_factor:
-          description: stored and reported, but without effect, because the stores replicate all data
-          type: [integer, "null"]
-        validate_only:
-          description: true to check the request without creating the topic
-          type: [boolean, "null"]
-        configs:
-          type: [array, "null"]
-          maxItems: 100
-          items:
-            type: object
-            required: [name, value]
-            properties:
-              name: {type: string}
-              value: {type: string}
-            additionalProperties: false
-        replicas_assignments:
-          description: |
-            Instead of `partitions_count` and `replication_factor`: one entry for each partition. Only the number of
-            its brokers counts.
-          type: [array, "null"]
-          maxItems: 1000
-          items:
-            type: object
-            required: [partition_id, broker_ids]
-            properties:
-              partition_id: {$ref: "#/components/schemas/PartitionId"}
-              broker_ids: {type: array, minItems: 1, items: {type: integer}}
-            additionalProperties: false
-      additionalProperties: false
-    TopicChange:
-      type: object
-      required: [partitions_count]
-      properties:
-        partitions_count:
-          description: the new number of partitions; higher than the current one, and at most 1,000
-          type: integer
-          format: int32
-        allow: {$ref: "#/components/schemas/Allow"}
-        validate_only:
-          description: true to check the request without adding a partition
-          type: [boolean, "null"]
-      additionalProperties: false
-    Topic:
-      type: object
-      required:
-        - kind
-        - metadata
-        - cluster_id
-        - topic_name
-        - topic_id
-        - is_internal
-        - replication_factor
-        - partitions_count
-        - partitions
-        - configs
-        - partition_reassignments
-      properties:
-        kind: {const: KafkaTopic}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        topic_id:
-          description: a topic that is deleted and created again has a new id
-          type: string
-          format: uuid
-        is_internal:
-          description: whether this is the name of an internal topic of Kafka, which clients do not write
-          type: boolean
-        partitions_count: {type: integer, minimum: 1}
-        partitions:
-          $ref: "#/components/schemas/Related"
-        configs:
-          $ref: "#/components/schemas/Related"
-        replication_factor:
-          description: as it was given at the creation, or else 1; without effect, because the stores replicate all data
-          type: integer
-        authorized_operations:
-          description: only with `include_authorized_operations=true`
-          type: array
-          items: {type: string}
-        partition_reassignments: {$ref: "#/components/schemas/Related"}
-      additionalProperties: false
-    TopicList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaTopicList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Topic"
-      additionalProperties: false
-    Partition:
-      type: object
-      required:
-        - kind
-        - metadata
-        - cluster_id
-        - topic_name
-        - partition_id
-        - log_start_offset
-        - last_stable_offset
-        - high_watermark
-        - size_bytes
-        - stored_bytes
-        - replicas
-        - reassignment
-      properties:
-        kind: {const: KafkaPartition}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        log_start_offset:
-          $ref: "#/components/schemas/Offset"
-        last_stable_offset:
-          $ref: "#/components/schemas/Offset"
-        high_watermark:
-          description: the offset that the next record will get
-          allOf:
-            - $ref: "#/components/schemas/Offset"
-        dropped_offsets:
-          description: Only after a restore. These ranges have no records, and never get any. `to_offset` is the first offset after a range.
-          type: array
-          items:
-            type: object
-            required: [from_offset, to_offset]
-            properties:
-              from_offset: {type: integer, format: int64, minimum: 0}
-              to_offset: {type: integer, format: int64, minimum: 0}
-        size_bytes:
-          description: The size of all batches. Removed records leave it when maintenance has deleted them and has recounted the partition.
-          type: integer
-          format: int64
-          minimum: 0
-        stored_bytes:
-          description: The space that these batches take after the compression of segments.
-          type: integer
-          format: int64
-          minimum: 0
-        key_index:
-          description: Only with the config `tidemark.key.index=true`. Each offset outside `dropped_offsets` counts in one of the fields.
-          type: object
-          required: [indexed, missing, recent]
-          properties:
-            indexed: {type: integer, format: int64, minimum: 0}
-            missing: {type: integer, format: int64, minimum: 0, description: "merged but not indexed, so a read by key scans them"}
-            recent: {type: integer, format: int64, minimum: 0, description: "not merged yet; until then they have small filters, or are scanned"}
-        erasures:
-          description: Only while the partition has unfinished erasures of `keys:erase`. Each counts in one of the first three fields.
-          type: object
-          required: [erasing, tombstones, failed, oldest_timestamp]
-          properties:
-            erasing: {type: integer, minimum: 0, description: "their earlier records are not all removed yet"}
-            tombstones: {type: integer, minimum: 0, description: "only their tombstone is left"}
-            failed: {type: integer, minimum: 0, description: "their tombstone was lost, so they must be repeated; shown for 30 days"}
-            oldest_timestamp: {type: integer, format: int64, description: "when the oldest was ordered, in epoch milliseconds"}
-            offsets:
-              description: The tombstones of those that have not failed. A list of partitions leaves this out.
-              type: array
-              items:
-                $ref: "#/components/schemas/Offset"
-        replicas: {$ref: "#/components/schemas/Related"}
-        reassignment: {$ref: "#/components/schemas/Related"}
-      additionalProperties: false
-    PartitionList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaPartitionList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Partition"
-      additionalProperties: false
-    SubscriptionSettings:
-      type: object
-      required: [function]
-      properties:
-        function:
-          description: the ARN of a Lambda function; on the local server a URL that accepts POST requests
-          type: string
-          maxLength: 500
-        start:
-          description: |
-            where a new subscription begins: `earliest`, `latest` (the default), or a time as RFC 3339 or in epoch
-            milliseconds
-          type: [string, "null"]
-        batch_size:
-          $ref: "#/components/schemas/SubscriptionBatchSize"
-        tries:
-          $ref: "#/components/schemas/SubscriptionTries"
-        dead_letters:
-          $ref: "#/components/schemas/SubscriptionDeadLetters"
-        decode:
-          $ref: "#/components/schemas/SubscriptionDecode"
-        filters:
-          description: |
-            patterns in the syntax of Lambda's event filters, on `key`, `value` and `headers`, with up to 4,096
-            characters together. If there are any, a record that matches none is passed over without a call.
-            With a schema, a condition is also met by what the JSON means, such as an `int64` or a `false` of Protobuf.
-          type: [array, "null"]
-          maxItems: 10
-          items: {type: object, additionalProperties: true}
-          examples: [[{value: {type: [paid]}}]]
-        batch_window_ms:
-          $ref: "#/components/schemas/SubscriptionBatchWindowMs"
-        start_paused:
-          description: true to create it paused. One that exists keeps its state.
-          type: [boolean, "null"]
-      additionalProperties: false
-    # These have names because openapi-typescript makes a property required if the default stands in the property itself.
-    SubscriptionBatchSize:
-      description: maximum number of records in one call
-      type: [integer, "null"]
-      minimum: 1
-      maximum: 10000
-      default: 100
-    SubscriptionTries:
-      description: how often the function may fail for one record
-      type: [integer, "null"]
-      minimum: 1
-      maximum: 100
-      default: 5
-    SubscriptionDeadLetters:
-      description: |
-        whether a record that the function cannot handle goes to the topic `<topic>.<subscription>.dead`; otherwise
-        delivery waits at this record
-      type: [boolean, "null"]
-      default: true
-    SubscriptionDecode:
-      description: whether the function gets JSON for each key and value that has a schema
-      type: [boolean, "null"]
-      default: false
-    SubscriptionBatchWindowMs:
-      description: how long to wait for a full batch. On AWS, the wait occupies one function; a new account has ten.
-      type: [integer, "null"]
-      minimum: 0
-      maximum: 300000
-      default: 0
-    SubscriptionSeek:
-      description: either `timestamp`, or `partition_id` and `offset`
-      type: object
-      properties:
-        timestamp:
-          description: RFC 3339 or epoch milliseconds; all partitions continue at the first record at or after this time
-          type: [string, "null"]
-        partition_id: {type: [integer, "null"], minimum: 0}
-        offset: {type: [integer, "null"], format: int64, minimum: 0}
-        forward_only:
-          description: only with `offset`. A partition that has already delivered the record at this offset is not moved.
-          type: [boolean, "null"]
-        validate_only:
-          description: only with `timestamp`. The answer has `moves`, but nothing is moved.
-          type: [boolean, "null"]
-        allow: {$ref: "#/components/schemas/AllowSkip"}
-      additionalProperties: false
-    SubscriptionState:
-      description: |
-        WAITING means that errors hold records back: three tries in a row have failed, or the last one has and the next
-        record is a minute old or has used all its tries. It is tried again within 15 minutes, or at once after `:resume`.
-        Only a replay or a redrive is ever DONE.
-      enum: [ACTIVE, PAUSED, WAITING, DONE]
-    Subscription:
-      type: object
-      required:
-        - kind
-        - metadata
-        - cluster_id
-        - topic_name
-        - subscription_name
-        - function
-        - start
-        - batch_size
-        - tries
-        - dead_letters
-        - state
-        - partitions
-      properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
-        kind: {const: KafkaSubscription}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        subscription_name: {type: string}
-        function:
-          description: Without ALTER on the cluster, the login and the query of a URL are shown as `***`.
-          type: string
-        start: {type: string}
-        batch_size: {type: integer}
-        tries: {type: integer}
-        dead_letters: {type: boolean}
-        decode: {type: boolean}
-        filters:
-          type: array
-          items: {type: object, additionalProperties: true}
-        batch_window_ms: {type: integer}
-        state:
-          $ref: "#/components/schemas/SubscriptionState"
-        is_calling:
-          description: only during a pause; whether a call of the subscription, its redrive or its replay may still run
-          type: boolean
-        moves: {$ref: "#/components/schemas/Moves"}
-        replay:
-          description: only if this is a replay. Its times are epoch milliseconds.
-          type: object
-          required: [subscription_name, mark, handled, uncompared, held_back, from, to, conditions]
-          properties:
-            subscription_name: {type: string, description: the subscription whose records it sends again}
-            mark: {type: integer, format: int64, description: "its start, and the value of the header `tidemark-replay`"}
-            handled: {type: integer, format: int64, description: how many records the function has handled}
-            uncompared: {type: integer, format: int64, description: how many records it has left out because its conditions could not parse or compare them}
-            held_back: {type: integer, format: int64, description: how many offsets it can read only when an open transaction has ended}
-            from: {type: integer, format: int64}
-            to: {type: [integer, "null"], format: int64}
-            conditions: {type: string, description: "the other fields of its request as JSON; empty without any; a fixed text once it is DONE and an hour old"}
-          additionalProperties: false
-        pending_dead_letters:
-          description: |
-            The dead letters that no redrive has sent yet, including those of replays, counted from the offsets of the
-            dead-letter topic. Absent for a replay, and if `dead_letters` is false.
-          type: integer
-          format: int64
-        redrive:
-          description: only after the first redrive
-          type: object
-          required: [state, lag, failed_again, last_error]
-          properties:
-            state: {$ref: "#/components/schemas/SubscriptionState"}
-            lag: {type: integer, format: int64, description: how many dead letters it has left to send}
-            failed_again: {type: integer, format: int64, description: "how many became dead letters again, in all redrives"}
-            last_error: {type: string, description: "why its last call failed; empty if that succeeded, or if it is DONE"}
-          additionalProperties: false
-        reason:
-          description: in the state WAITING, a sentence that says where the subscription waits, and why
-          type: string
-        partitions:
-          type: array
-          items:
-            $ref: "#/components/schemas/SubscriptionProgress"
-      additionalProperties: false
-    SubscriptionProgress:
-      type: object
-      required:
-        [partition_id, state, next_offset, lag, lag_seconds, tries, dead_letters, skipped, last_error]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        state:
-          $ref: "#/components/schemas/SubscriptionState"
-        next_offset: {type: integer, format: int64}
-        lag:
-          description: number of offsets that are not delivered yet
-          type: integer
-          format: int64
-        lag_seconds:
-          description: the age of the next record, measured as for a queue; 0 if all records are delivered
-          type: integer
-          format: int64
-        tries:
-          description: how often the function has failed for the next record alone
-          type: integer
-        dead_letters:
-          description: number of dead letters since the subscription was created, without those of its replays
-          type: integer
-          format: int64
-        skipped:
-          description: number of offsets that were deleted before they were delivered
-          type: integer
-          format: int64
-        last_error:
-          description: why the last call failed; empty if it succeeded
-          type: string
-        error_name:
-          description: only if a replay waits because of its conditions, with INVALID_CONDITION or DECIMAL_MARK_NEEDED
-          $ref: "#/components/schemas/ErrorName"
-        retry_at:
-          description: after a failure, the earliest time of the next try, as RFC 3339
-          type: string
-      additionalProperties: false
-    SubscriptionList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaSubscriptionList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Subscription"
-      additionalProperties: false
-    NewQueue:
-      type: object
-      properties:
-        start:
-          description: |
-            `earliest`, `latest`, or a time as RFC 3339 or in epoch milliseconds. The default is the group's
-            `share.auto.offset.reset`, and that is `latest` by default.
-          type: [string, "null"]
-        dead_letters:
-          description: whether a group that has no dead-letter topic gets `dlq.<group id>`; true by default
-          type: [boolean, "null"]
-        retry_backoff_ms:
-          description: |
-            How long a released record waits. The wait doubles with each further delivery, up to 15 minutes. It becomes
-            the group's `tidemark.retry.backoff.ms`, unless the group has set that. 10000 for the first queue of a group.
-          type: [integer, "null"]
-          minimum: 0
-          maximum: 900000
-      additionalProperties: false
-    Queue:
-      type: object
-      required:
-        [kind, metadata, cluster_id, topic_name, group_id, lag, held, dead_letter_topic, dead_letters, waiting, lag_seconds,
-         retry_backoff_ms, partitions]
-      properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
-        moves: {$ref: "#/components/schemas/Moves"}
-        kind: {const: KafkaQueue}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        group_id: {type: string}
-        lag: {type: integer, format: int64, minimum: 0}
-        held: {type: integer, format: int64, minimum: 0}
-        dead_letter_topic: {type: [string, "null"]}
-        dead_letters:
-          description: |
-            the letters of this queue in the dead-letter topic; null without such a topic, if the caller may not describe
-            it, or if its letters cannot be counted
-          type: [integer, "null"]
-          format: int64
-        waiting: {type: integer, format: int64, minimum: 0}
-        lag_seconds:
-          description: the highest of the partitions; null if one of them is null
-          type: [integer, "null"]
-          format: int64
-        retry_backoff_ms:
-          description: the group's `tidemark.retry.backoff.ms`
-          type: integer
-        partitions:
-          type: array
-          items:
-            $ref: "#/components/schemas/QueuePartition"
-        function:
-          description: null if the queue calls none
-          oneOf:
-            - $ref: "#/components/schemas/QueueFunction"
-            - type: "null"
-      additionalProperties: false
-    NewQueueFunction:
-      type: object
-      required: [function]
-      properties:
-        function:
-          description: the ARN of a Lambda function that the deployment may call; on a local server a URL
-          type: string
-          maxLength: 500
-        concurrency:
-          $ref: "#/components/schemas/NewQueueFunctionConcurrency"
-        batch_size:
-          $ref: "#/components/schemas/NewQueueFunctionBatchSize"
-        decode:
-          $ref: "#/components/schemas/NewQueueFunctionDecode"
-        start_paused:
-          description: true to create it paused. One that exists keeps its state.
-          type: [boolean, "null"]
-      additionalProperties: false
-    NewQueueFunctionConcurrency:
-      description: the most calls that run at the same time, for all partitions together
-      type: integer
-      minimum: 1
-      maximum: 100
-      default: 10
-    NewQueueFunctionBatchSize:
-      description: the most records in one call
-      type: integer
-      minimum: 1
-      maximum: 500
-      default: 10
-    NewQueueFunctionDecode:
-      description: true to give the function JSON for each key and value that has a schema
-      type: boolean
-      default: false
-    QueueFunction:
-      type: object
-      required: [function, concurrency, batch_size, decode, state, last_error, last_error_time, redrive_lag]
-      properties:
-        function:
-          description: |
-            Without ALTER on the cluster, the login and the query of a URL are hidden. Without READ on the topic, its path
-            is hidden too.
-          type: string
-        concurrency: {type: integer}
-        batch_size: {type: integer}
-        decode: {type: boolean}
-        state:
-          description: |
-            WAITING if the last call was refused, for example because the function is throttled or missing. Also while
-            calls without an answer take all of `concurrency`. PAUSED after `:pause`.
-          type: string
-          enum: [IDLE, RUNNING, WAITING, PAUSED]
-        is_calling:
-          description: whether a call may be running, also during a pause
-          type: boolean
-        last_error:
-          description: the last error since the function was set or resumed; null without one, or without READ on the topic
-          type: [string, "null"]
-        last_error_time: {type: [string, "null"], format: date-time}
-        redrive_lag:
-          description: the offsets of the dead-letter topic that a redrive has not passed yet
-          type: integer
-          format: int64
-      additionalProperties: false
-    QueuePartition:
-      type: object
-      required: [partition_id, start_offset, lag, held, dead, skipped, waiting, lag_seconds]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        start_offset:
-          description: all offsets below this one are finished
-          type: integer
-          format: int64
-        lag:
-          description: the offsets that are not finished, including `held`, `dead` and `waiting`
-          type: integer
-          format: int64
-        held:
-          description: the offsets that were handed out and not acknowledged, even if their lock has expired
-          type: integer
-          format: int64
-        dead:
-          description: the offsets whose dead letter is not written yet
-          type: integer
-          format: int64
-        skipped:
-          description: the offsets that were deleted before the queue had finished them, since the last seek
-          type: integer
-          format: int64
-        waiting:
-          description: the offsets that were released, and whose next delivery is not due yet
-          type: integer
-          format: int64
-        lag_seconds:
-          description: |
-            the age of the record at `start_offset`, as `docs/reference/delivery.md#lag-metrics` measures it; 0 without
-            a lag, and null if it could not be read
-          type: [integer, "null"]
-          format: int64
-      additionalProperties: false
-    QueueName:
-      type: object
-      required: [kind, metadata, cluster_id, topic_name, group_id]
-      properties:
-        kind: {const: KafkaQueueName}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        group_id: {type: string}
-      additionalProperties: false
-    QueueList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaQueueList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/QueueName"
-        unlisted_queues:
-          description: for each group that you may describe, how many queues this page omits because you may not describe their topics. So the last page can be empty.
-          type: object
-          additionalProperties: {type: integer}
-      additionalProperties: false
-    Acknowledgement:
-      type: object
-      required: [lock, type]
-      properties:
-        lock: {type: string}
-        type:
-          description: RELEASE delivers a record again, and REJECT never does. RENEW extends the whole lock.
-          enum: [ACCEPT, RELEASE, REJECT, RENEW]
-        offsets:
-          description: without them, all records that the lock still holds
-          type: [array, "null"]
-          minItems: 1
-          maxItems: 500
-          items:
-            $ref: "#/components/schemas/Offset"
-        reason:
-          description: |
-            Why the records have failed. If this request makes dead letters of them, its first 1,000 characters become
-            their header `__dlq.errors.message`.
-          type: [string, "null"]
-      additionalProperties: false
-    AcknowledgementResult:
-      description: |
-        FINISHED means that the records were finished before, by any worker. LOCK_LOST means that nothing has changed:
-        a record was released or given to another worker, or the queue was moved.
-      enum: [APPLIED, FINISHED, LOCK_LOST]
-    AcknowledgementBatch:
-      type: object
-      required: [acknowledgements]
-      properties:
-        acknowledgements:
-          description: They can name 20 different locks.
-          type: [array, "null"]
-          maxItems: 500
-          items:
-            $ref: "#/components/schemas/Acknowledgement"
-        lock_ms:
-          description: how long new and renewed locks last; by default the group's `share.record.lock.duration.ms`
-          type: [integer, "null"]
-          minimum: 1000
-          maximum: 3600000
-      additionalProperties: false
-    AcknowledgementResults:
-      type: object
-      required: [kind, results]
-      properties:
-        kind: {const: KafkaAcknowledgementResults}
-        results:
-          description: one for each acknowledgement, in their order
-          type: array
-          items:
-            $ref: "#/components/schemas/AcknowledgementResult"
-      additionalProperties: false
-    DeliveryQuery:
-      type: object
-      properties:
-        acknowledgements:
-          description: They can name 20 different locks.
-          type: [array, "null"]
-          maxItems: 500
-          items:
-            $ref: "#/components/schemas/Acknowledgement"
-        lock_ms:
-          description: how long new and renewed locks last; by default the group's `share.record.lock.duration.ms`
-          type: [integer, "null"]
-          minimum: 1000
-          maximum: 3600000
-        limit:
-          description: the most records to get; 10 by default
-          type: [integer, "null"]
-          minimum: 1
-          maximum: 500
-        max_wait_ms:
-          description: how long to wait if there are no records; 0 by default. On AWS, the wait occupies one function; a new account has ten.
-          type: [integer, "null"]
-          minimum: 0
-          maximum: 20000
-        key_format:
-          $ref: "#/components/schemas/Format"
-        value_format:
-          $ref: "#/components/schemas/Format"
-      additionalProperties: false
-    DeliveryList:
-      type: object
-      required: [kind, results, retry_after_ms, data]
-      properties:
-        kind: {const: KafkaDeliveryList}
-        results:
-          description: one for each acknowledgement, in their order
-          type: array
-          items:
-            $ref: "#/components/schemas/AcknowledgementResult"
-        retry_after_ms:
-          description: how long the worker should wait before it asks again
-          type: integer
-          minimum: 0
-        full:
-          description: True if there are no records only because a partition is at its limit of locks; otherwise absent.
-          type: boolean
-        retry_backoff_unset:
-          description: True if the group has not set `tidemark.retry.backoff.ms`, not even to 0; otherwise absent.
-          type: boolean
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Delivery"
-      additionalProperties: false
     Delivery:
       description: A record whose text is too large for an answer has its key and value as BINARY.
       type: object
@@ -5124,241 +3954,6 @@ components:
           description: acknowledges this record. The records of one answer can have different locks.
           type: string
       additionalProperties: false
-    Table:
-      type: object
-      required:
-        - kind
-        - metadata
-        - cluster_id
-        - topic_name
-        - table_name
-        - state
-        - metadata_location
-        - lag
-        - missed_offsets
-        - last_error
-        - duckdb_command
-        - columns
-      properties:
-        kind: {const: KafkaTable}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        table_name:
-          description: the name in the catalog and in SQL
-          type: string
-        state:
-          description: "`BLOCKED` means that a table with this name holds the rows of another topic"
-          enum: [ACTIVE, PAUSED, BLOCKED, TOPIC_DELETED, DROPPING]
-        metadata_location:
-          description: Iceberg's metadata file after the last run; null until a run has created the table
-          type: [string, "null"]
-        lag:
-          description: |
-            number of records that are not copied yet. Aborted records and transaction markers between them count too.
-            Null unless the state is `ACTIVE` or `PAUSED`, and if a partition cannot be read.
-          type: [integer, "null"]
-          format: int64
-        missed_offsets:
-          description: number of offsets that were deleted before they were copied
-          type: integer
-          format: int64
-        rows_with_error:
-          description: number of rows whose `kafka_error` is not NULL, after the last run
-          type: integer
-          format: int64
-        last_error:
-          description: why the last run failed; empty if it succeeded
-          type: string
-        duckdb_command:
-          description: a line for a shell that opens the table in DuckDB; null until a run has created the table
-          type: [string, "null"]
-        columns:
-          description: the declared columns. Every table also has the columns that begin with `kafka_`.
-          type: array
-          items:
-            $ref: "#/components/schemas/TableColumn"
-        derived_columns:
-          description: the columns that come from schemas or from other programs, sorted by name
-          type: array
-          items:
-            type: object
-            required: [name, type]
-            properties:
-              name: {type: string}
-              type: {type: string}
-            additionalProperties: false
-        refused_columns:
-          description: the first 100 columns that Spark refuses, sorted by name
-          type: array
-          items:
-            type: object
-            required: [name, reason]
-            properties:
-              name:
-                description: a path such as `items[].at`, if the column is inside another
-                type: string
-              reason: {enum: [TIME, RESERVED_NAME]}
-            additionalProperties: false
-        repairing:
-          description: whether a repair of these columns was requested, and has not ended
-          type: boolean
-        held_partitions:
-          description: number of partitions in which retention or compaction waits for the table
-          type: integer
-        next_offsets:
-          description: for each partition, the next offset to copy; empty if `lag` is null
-          type: array
-          items: {type: integer, format: int64}
-        end_offsets:
-          description: for each partition, the offset that the table must reach to have no lag; empty if `lag` is null
-          type: array
-          items: {type: integer, format: int64}
-      additionalProperties: false
-    TableColumn:
-      type: object
-      required: [name, type, path]
-      properties:
-        name: {type: string}
-        type: {type: string}
-        path:
-          description: where the field is in the JSON value, as a JSON Pointer
-          type: string
-      additionalProperties: false
-    TableList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaTableList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/Table"
-      additionalProperties: false
-    ConfigSource:
-      enum: [DEFAULT_CONFIG, DYNAMIC_TOPIC_CONFIG]
-    TopicConfig:
-      type: object
-      required:
-        - kind
-        - metadata
-        - cluster_id
-        - topic_name
-        - name
-        - value
-        - is_default
-        - is_read_only
-        - is_sensitive
-        - source
-        - has_effect
-        - synonyms
-      properties:
-        kind: {const: KafkaTopicConfig}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        name: {type: string}
-        value:
-          description: the current value
-          type: string
-        is_default: {type: boolean}
-        is_read_only: {const: false}
-        is_sensitive: {const: false}
-        source:
-          $ref: "#/components/schemas/ConfigSource"
-        has_effect:
-          description: |
-            Whether the config has an effect in Tidemark. Configs about files or replicas of brokers have none. They are
-            only stored and returned.
-          type: boolean
-        synonyms:
-          description: all possible sources of the value; the first one is used
-          type: array
-          minItems: 1
-          items:
-            type: object
-            required: [name, value, source]
-            properties:
-              name: {type: string}
-              value: {type: string}
-              source:
-                $ref: "#/components/schemas/ConfigSource"
-            additionalProperties: false
-      additionalProperties: false
-    TopicConfigList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaTopicConfigList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/TopicConfig"
-      additionalProperties: false
-    GroupConfigList:
-      type: object
-      required: [kind, metadata, data]
-      properties:
-        kind: {const: KafkaGroupConfigList}
-        metadata:
-          $ref: "#/components/schemas/ListMetadata"
-        data:
-          type: array
-          items:
-            type: object
-            required: [name, value, is_default]
-            properties:
-              name: {type: string}
-              value: {type: string}
-              is_default: {type: boolean}
-            additionalProperties: false
-      additionalProperties: false
-    ConfigValue:
-      type: object
-      required: [value]
-      properties:
-        value: {type: string}
-      additionalProperties: false
-    ConfigChanges:
-      type: object
-      required: [data]
-      properties:
-        data: {$ref: "#/components/schemas/ConfigChangeList"}
-        validate_only:
-          description: true to check the request without changing a config
-          type: [boolean, "null"]
-        allow: {$ref: "#/components/schemas/Allow"}
-      additionalProperties: false
-    GroupConfigChanges:
-      type: object
-      required: [data]
-      properties:
-        data: {$ref: "#/components/schemas/ConfigChangeList"}
-        validate_only:
-          description: true to check the request without changing a config
-          type: [boolean, "null"]
-      additionalProperties: false
-    ConfigChangeList:
-      type: array
-      maxItems: 100
-      items:
-        type: object
-        required: [name]
-        properties:
-          name: {type: string}
-          operation:
-            description: SET if it is absent
-            enum: [SET, DELETE, null]
-          value:
-            description: required for SET, not allowed for DELETE
-            type: [string, "null"]
-        additionalProperties: false
     Payload:
       description: |
         A key or a value. For a type with a schema, give at most one of `schema`, `schema_id` and `schema_version`.
@@ -6157,91 +4752,6 @@ components:
         at_least: {type: integer, format: int64, minimum: 0}
         at_most: {type: integer, format: int64, minimum: 0}
       additionalProperties: false
-    PartitionOffset:
-      type: object
-      required: [kind, topic_name, partition_id, offset, timestamp, leader_epoch]
-      properties:
-        kind: {const: KafkaPartitionOffset}
-        topic_name: {type: string}
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        offset:
-          $ref: "#/components/schemas/OffsetOrNone"
-        timestamp:
-          $ref: "#/components/schemas/TimestampOrNone"
-        leader_epoch: {type: integer, minimum: -1}
-      additionalProperties: false
-    PartitionWithOffsets:
-      type: object
-      required: [kind, metadata, cluster_id, topic_name, partition_id, earliest_offset, latest_offset]
-      properties:
-        kind: {const: KafkaPartitionWithOffsets}
-        metadata:
-          $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        topic_name: {type: string}
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        earliest_offset:
-          $ref: "#/components/schemas/Offset"
-        latest_offset:
-          $ref: "#/components/schemas/Offset"
-      additionalProperties: false
-    OffsetsQuery:
-      type: object
-      required: [partitions]
-      properties:
-        isolation_level:
-          enum: [read_uncommitted, read_committed, null]
-        include_timestamps:
-          description: same as the query parameter with this name
-          type: [boolean, "null"]
-        partitions:
-          type: array
-          maxItems: 1000
-          items:
-            type: object
-            required: [partition_id, timestamp]
-            properties:
-              topic_name:
-                description: Required, unless the path has the topic. It cannot name another topic than the path.
-                type: string
-              partition_id:
-                $ref: "#/components/schemas/PartitionId"
-              timestamp:
-                description: |
-                  Epoch milliseconds, or a special value of Kafka: -1 latest, -2 earliest, -3 max timestamp, -4 earliest
-                  local, -5 latest tiered, -6 earliest pending upload.
-                type: integer
-                format: int64
-            additionalProperties: false
-      additionalProperties: false
-    OffsetsAnswers:
-      type: object
-      required: [data]
-      properties:
-        data:
-          type: array
-          items:
-            type: object
-            required: [topic_name, partition_id, offset, timestamp, leader_epoch, kafka_error, kafka_error_code]
-            properties:
-              topic_name: {type: string}
-              partition_id:
-                $ref: "#/components/schemas/PartitionId"
-              offset:
-                $ref: "#/components/schemas/OffsetOrNone"
-              timestamp:
-                $ref: "#/components/schemas/TimestampOrNone"
-              leader_epoch: {type: integer, minimum: -1}
-              kafka_error:
-                $ref: "#/components/schemas/KafkaError"
-              kafka_error_code: {type: integer}
-              message:
-                description: only for errors
-                type: string
-            additionalProperties: false
-      additionalProperties: false
     Erasure:
       type: object
       required: [key]
@@ -6265,170 +4775,2910 @@ components:
       additionalProperties: false
     ErasureAnswer:
       oneOf:
-        - type: object
-          required: [partition_id, offset]
-          properties:
-            partition_id:
-              $ref: "#/components/schemas/PartitionId"
-            offset:
-              description: the offset of the tombstone
-              allOf:
-                - $ref: "#/components/schemas/Offset"
-          additionalProperties: false
-        - type: object
-          required: [has_table]
-          properties:
-            has_table: {type: boolean}
-          additionalProperties: false
-        - type: object
-          required: [backups]
-          properties:
-            backups: {const: true}
-          additionalProperties: false
-    Deletion:
+        - $ref: "#/components/schemas/PartitionErasure"
+        - $ref: "#/components/schemas/TableErasure"
+        - $ref: "#/components/schemas/BackupErasure"
+    TransactionState:
+      description: Kafka's name of the state
+      enum: [Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort]
+    # The rest of this file is generated from the records in the module wire. See CONTRIBUTING.md.
+    Acknowledgement:
+      description: Reports what a worker has done with records that it has received.
       type: object
-      required: [partitions]
+      required:
+        - lock
+        - type
       properties:
-        partitions:
-          type: array
-          maxItems: 1000
+        lock:
+          type: string
+        type:
+          description: |-
+            RELEASE delivers the records again, and REJECT never does. RENEW extends the whole lock.
+
+            What should happen to the records.
+          type: string
+          enum:
+            - ACCEPT
+            - RELEASE
+            - REJECT
+            - RENEW
+        offsets:
+          description: "If absent, the acknowledgement applies to all records that the lock still holds."
+          type:
+            - array
+            - "null"
           items:
-            type: object
-            required: [partition_id, before_offset]
-            properties:
-              partition_id:
-                $ref: "#/components/schemas/PartitionId"
-              before_offset:
-                description: the new log start offset; -1 for the high watermark
-                type: integer
-                format: int64
-                minimum: -1
-            additionalProperties: false
+            type: integer
+            format: int64
+          maxItems: 500
+          minItems: 1
+        reason:
+          description: "Why the records failed. If this request turns them into dead letters, the first 1,000 characters become their header `__dlq.errors.message`."
+          type:
+            - string
+            - "null"
       additionalProperties: false
-    DeletionAnswers:
+    AcknowledgementBatch:
+      description: Acknowledges records without receiving new ones.
       type: object
-      required: [data]
+      required:
+        - acknowledgements
+      properties:
+        acknowledgements:
+          description: They can refer to at most 20 different locks. A null is rejected like a missing field.
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Acknowledgement"
+          maxItems: 500
+        lock_ms:
+          description: The duration of renewed locks. The default is the group's `share.record.lock.duration.ms`.
+          type:
+            - integer
+            - "null"
+          minimum: 1000
+          maximum: 3600000
+      additionalProperties: false
+    AcknowledgementResult:
+      description: |-
+        The outcome of one acknowledgement.
+
+        * `APPLIED`: The acknowledgement has taken effect.
+        * `FINISHED`: The records had already been finished, by any worker.
+        * `LOCK_LOST`: Nothing has changed, because a record was released or delivered to another worker, or the queue was moved.
+      type: string
+      enum:
+        - APPLIED
+        - FINISHED
+        - LOCK_LOST
+    AcknowledgementResults:
+      description: The outcomes of a batch of acknowledgements.
+      type: object
+      required:
+        - kind
+        - results
+      properties:
+        kind:
+          const: KafkaAcknowledgementResults
+        results:
+          description: "One for each acknowledgement, in the same order."
+          type: array
+          items:
+            $ref: "#/components/schemas/AcknowledgementResult"
+      additionalProperties: false
+    AclBatch:
+      description: The ACLs to create or delete.
+      type: object
+      required:
+        - data
       properties:
         data:
           type: array
           items:
+            $ref: "#/components/schemas/AclRule"
+          maxItems: 500
+      additionalProperties: false
+    AclList:
+      description: All ACLs.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaAclList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/AclRule"
+      additionalProperties: false
+    AclRule:
+      description: "An ACL, with the field names of Confluent's REST API."
+      type: object
+      required:
+        - principal
+        - permission
+        - operation
+        - resource_type
+        - resource_name
+        - pattern_type
+      properties:
+        principal:
+          description: "`User:NAME`, `User:jwt:SUBJECT`, or `User:*` for all authenticated users."
+          type: string
+        permission:
+          type: string
+          enum:
+            - ALLOW
+            - DENY
+        operation:
+          description: "One of Kafka's operations, such as READ, DESCRIBE_CONFIGS or ALL."
+          type: string
+        resource_type:
+          description: "One of Kafka's resource types, such as TOPIC, GROUP, TRANSACTIONAL_ID or CLUSTER."
+          type: string
+        resource_name:
+          description: '`*` matches all names. The cluster''s name is `kafka-cluster`.'
+          type: string
+        pattern_type:
+          type: string
+          enum:
+            - LITERAL
+            - PREFIXED
+        host:
+          description: "The client's IP address. If it is `*` or absent, the ACL applies to all addresses."
+          type: string
+      additionalProperties: false
+    BackupErasure:
+      description: The result of an erasure request for backups.
+      type: object
+      required:
+        - backups
+      properties:
+        backups:
+          type: boolean
+          const: true
+      additionalProperties: false
+    Cluster:
+      description: "The cluster. Some links lead nowhere: they exist because clients that are generated from Confluent's API require them."
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topics
+        - consumer_groups
+        - acls
+        - brokers
+        - broker_configs
+        - partition_reassignments
+      properties:
+        kind:
+          const: KafkaCluster
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topics:
+          $ref: "#/components/schemas/Related"
+        consumer_groups:
+          $ref: "#/components/schemas/Related"
+        acls:
+          $ref: "#/components/schemas/Related"
+        brokers:
+          $ref: "#/components/schemas/Related"
+        broker_configs:
+          $ref: "#/components/schemas/Related"
+        partition_reassignments:
+          $ref: "#/components/schemas/Related"
+      additionalProperties: false
+    ClusterList:
+      description: "The list of clusters, which always has exactly one entry."
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaClusterList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Cluster"
+      additionalProperties: false
+    ConfigChange:
+      description: "Sets a config, or resets it to its default."
+      type: object
+      required:
+        - name
+      properties:
+        name:
+          type: string
+        operation:
+          description: |-
+            The default is SET.
+
+            What to do with the config.
+          type:
+            - string
+            - "null"
+          enum:
+            - SET
+            - DELETE
+            - null
+        value:
+          description: "Required for SET, and not allowed for DELETE."
+          type:
+            - string
+            - "null"
+      additionalProperties: false
+    ConfigChanges:
+      description: Changes several configs of a topic at once.
+      type: object
+      required:
+        - data
+      properties:
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConfigChange"
+          maxItems: 100
+        validate_only:
+          description: "If true, the request is validated, but no config is changed."
+          type:
+            - boolean
+            - "null"
+        allow:
+          description: "The risks that the caller accepts. If this list is present, even if it is empty, a change that can delete data fails with CONSENT_NEEDED unless the list names it. Without the list, no confirmation is required. A topic without records needs none either, unless rows of its Iceberg table would expire. See ` docs/reference/configs.md#changes-that-require-confirmation`."
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Consent"
+          maxItems: 4
+      additionalProperties: false
+    ConfigSource:
+      description: "Whether a value is the default, or has been set on the topic."
+      type: string
+      enum:
+        - DEFAULT_CONFIG
+        - DYNAMIC_TOPIC_CONFIG
+    ConfigValue:
+      description: Sets one config.
+      type: object
+      required:
+        - value
+      properties:
+        value:
+          type: string
+      additionalProperties: false
+    Consent:
+      description: A kind of change that can lose data. A request confirms it by naming it in the list `allow`.
+      type: string
+      enum:
+        - lower_retention
+        - other_cleanup_policy
+        - more_partitions
+        - skip_records
+    Consumer:
+      description: A member of a consumer group.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - consumer_group_id
+        - consumer_id
+        - instance_id
+        - client_id
+        - host
+        - assignments
+      properties:
+        kind:
+          const: KafkaConsumer
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        consumer_group_id:
+          type: string
+        consumer_id:
+          type:
+            - string
+            - "null"
+        instance_id:
+          type:
+            - string
+            - "null"
+        client_id:
+          type:
+            - string
+            - "null"
+        host:
+          type: string
+        assignments:
+          type: array
+          items:
+            description: A partition that is assigned to the member.
             type: object
-            required: [partition_id, low_watermark, kafka_error, kafka_error_code]
+            required:
+              - topic_name
+              - partition_id
+            properties:
+              topic_name:
+                type: string
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+            additionalProperties: false
+      additionalProperties: false
+    ConsumerBacklog:
+      description: "A group's lag in each partition of its topics, including the partitions without a committed offset."
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaConsumerBacklog
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            description: "A `ConsumerLag`. Without a committed offset, there is no such resource, so `kind` and `metadata` are absent."
+            type: object
+            required:
+              - cluster_id
+              - consumer_group_id
+              - topic_name
+              - partition_id
+              - current_offset
+              - log_end_offset
+              - lag
+              - consumer_id
+              - instance_id
+              - client_id
+            properties:
+              kind:
+                type: string
+                const: KafkaConsumerLag
+              metadata:
+                $ref: "#/components/schemas/Metadata"
+              cluster_id:
+                type: string
+              consumer_group_id:
+                type: string
+              topic_name:
+                type: string
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              current_offset:
+                description: Null if no offset has been committed. Every record then counts as lag.
+                type:
+                  - integer
+                  - "null"
+                format: int64
+              log_end_offset:
+                $ref: "#/components/schemas/Offset"
+              lag:
+                type: integer
+                format: int64
+                minimum: 0
+              consumer_id:
+                type:
+                  - string
+                  - "null"
+              instance_id:
+                type:
+                  - string
+                  - "null"
+              client_id:
+                type:
+                  - string
+                  - "null"
+            additionalProperties: false
+      additionalProperties: false
+    ConsumerGroup:
+      description: A consumer group.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - consumer_group_id
+        - is_simple
+        - partition_assignor
+        - state
+        - consumer_count
+        - authorized_operations
+        - consumers
+        - lags
+        - lag_summary
+        - coordinator
+      properties:
+        kind:
+          const: KafkaConsumerGroup
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        consumer_group_id:
+          type: string
+        is_simple:
+          description: "True if the group has only committed offsets, and has never had members."
+          type: boolean
+        partition_assignor:
+          type: string
+        state:
+          type: string
+          examples:
+            - STABLE
+        consumer_count:
+          type: integer
+        authorized_operations:
+          description: The operations that the caller may perform on the group.
+          type: array
+          items:
+            type: string
+        consumers:
+          $ref: "#/components/schemas/Related"
+        lags:
+          $ref: "#/components/schemas/Related"
+        lag_summary:
+          $ref: "#/components/schemas/Related"
+        coordinator:
+          $ref: "#/components/schemas/Related"
+        lag:
+          description: "Present only in the list of a topic's groups: the group's lag in that topic."
+          type: integer
+          format: int64
+      additionalProperties: false
+    ConsumerGroupLagSummary:
+      description: "A group's total lag, and the partition with the largest lag."
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - consumer_group_id
+        - max_lag_topic_name
+        - max_lag_partition_id
+        - max_lag
+        - total_lag
+        - max_lag_consumer
+        - max_lag_partition
+        - max_lag_consumer_id
+        - max_lag_instance_id
+        - max_lag_client_id
+      properties:
+        kind:
+          const: KafkaConsumerGroupLagSummary
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        consumer_group_id:
+          type: string
+        max_lag_topic_name:
+          type:
+            - string
+            - "null"
+        max_lag_partition_id:
+          type:
+            - integer
+            - "null"
+        max_lag:
+          type: integer
+          format: int64
+          minimum: 0
+        total_lag:
+          type: integer
+          format: int64
+          minimum: 0
+        max_lag_consumer:
+          description: The member that the partition is assigned to.
+          oneOf:
+            - $ref: "#/components/schemas/Related"
+            - type: "null"
+        max_lag_partition:
+          oneOf:
+            - $ref: "#/components/schemas/Related"
+            - type: "null"
+        max_lag_consumer_id:
+          type:
+            - string
+            - "null"
+        max_lag_instance_id:
+          type:
+            - string
+            - "null"
+        max_lag_client_id:
+          type:
+            - string
+            - "null"
+      additionalProperties: false
+    ConsumerGroupList:
+      description: A list of consumer groups.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaConsumerGroupList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConsumerGroup"
+      additionalProperties: false
+    ConsumerGroupOffsetList:
+      description: The effect of an offset reset on each partition.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaConsumerGroupOffsetList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Move"
+      additionalProperties: false
+    ConsumerLag:
+      description: "A group's lag in a partition for which it has committed an offset. The three ids identify the member that the partition is assigned to, if there is one."
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - consumer_group_id
+        - topic_name
+        - partition_id
+        - current_offset
+        - log_end_offset
+        - lag
+        - consumer_id
+        - instance_id
+        - client_id
+      properties:
+        kind:
+          const: KafkaConsumerLag
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        consumer_group_id:
+          type: string
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        current_offset:
+          $ref: "#/components/schemas/Offset"
+        log_end_offset:
+          $ref: "#/components/schemas/Offset"
+        lag:
+          type: integer
+          format: int64
+          minimum: 0
+        consumer_id:
+          type:
+            - string
+            - "null"
+        instance_id:
+          type:
+            - string
+            - "null"
+        client_id:
+          type:
+            - string
+            - "null"
+      additionalProperties: false
+    ConsumerLagList:
+      description: A group's lag in each partition for which it has committed an offset.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaConsumerLagList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConsumerLag"
+      additionalProperties: false
+    ConsumerList:
+      description: The members of a consumer group.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaConsumerList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Consumer"
+      additionalProperties: false
+    Copies:
+      description: The other topics and Iceberg tables that may hold copies of a topic's records.
+      type: object
+      required:
+        - topics_with_table
+        - dead_letter_topics
+        - hidden_dead_letter_topics
+      properties:
+        topics_with_table:
+          description: "The topics that have an Iceberg table, among this topic and the topics named like those in `dead_letter_topics`. The list can include deleted topics and damaged tables."
+          type: array
+          items:
+            type: string
+        dead_letter_topics:
+          description: "All topics named `dlq.*` or `TOPIC.SUBSCRIPTION.dead`, and the dead-letter topics of the latter. A dead letter's headers identify its source topic."
+          type: array
+          items:
+            type: string
+        hidden_dead_letter_topics:
+          description: The number of additional dead-letter topics that the caller is not allowed to see.
+          type: integer
+          minimum: 0
+      additionalProperties: false
+    Cost:
+      description: What the servers' requests to S3 and DynamoDB cost at list prices.
+      type: object
+      required:
+        - kind
+        - metadata
+        - is_billed
+        - dollars_per_month
+        - recent_dollars_per_month
+        - causes
+        - servers
+        - missing_servers
+        - capacity
+        - ceiling
+        - clients
+      properties:
+        kind:
+          const: Cost
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        is_billed:
+          description: False if the data is stored on the server's own machine. The amounts are then not a forecast.
+          type: boolean
+        dollars_per_month:
+          description: "Based on each server's mean rate since it started, or over the last week."
+          type: number
+        recent_dollars_per_month:
+          description: Based on each server's rate in its last full minute.
+          type: number
+        causes:
+          description: "Sorted by cost, with the most expensive first."
+          type: array
+          items:
+            description: One part of the bill.
+            type: object
+            required:
+              - cause
+              - description
+              - dollars_per_month
+              - recent_dollars_per_month
+            properties:
+              cause:
+                description: "A stable name, such as `uploads` or `appends`. Later releases can add names."
+                type: string
+              description:
+                type: string
+              dollars_per_month:
+                type: number
+              recent_dollars_per_month:
+                type: number
+            additionalProperties: false
+        servers:
+          type: array
+          items:
+            description: One server's share of the bill.
+            type: object
+            required:
+              - address
+              - seconds
+              - dollars_per_month
+              - recent_dollars_per_month
+            properties:
+              address:
+                description: The host and port for Kafka clients.
+                type: string
+              seconds:
+                description: The period that the server's mean and peak cover.
+                type: integer
+                format: int64
+              dollars_per_month:
+                type: number
+              recent_dollars_per_month:
+                type: number
+              peak_write_units:
+                description: Units per second in the busiest minute. Absent during the first minute.
+                type: number
+              peak_read_units:
+                type: number
+            additionalProperties: false
+        missing_servers:
+          description: "The addresses of live servers that have only just started, and are not included."
+          type: array
+          items:
+            type: string
+        capacity:
+          description: |-
+            The recommended provisioned capacity. Null if the data is not billed, or if a server's peak is not known yet.
+
+            A provisioned capacity for the DynamoDB table.
+          type:
+            - object
+            - "null"
+          required:
+            - peak_write_units
+            - peak_read_units
+            - write_units
+            - read_units
+            - on_demand_dollars_per_month
+            - fixed_dollars_per_month
+            - saved_dollars_per_month
+          properties:
+            peak_write_units:
+              description: The sum of the servers' peaks.
+              type: number
+            peak_read_units:
+              type: number
+            write_units:
+              type: integer
+              format: int64
+            read_units:
+              type: integer
+              format: int64
+            on_demand_dollars_per_month:
+              description: The DynamoDB table's share of the bill.
+              type: number
+            fixed_dollars_per_month:
+              type: number
+            saved_dollars_per_month:
+              description: Negative if on-demand capacity is cheaper.
+              type: number
+          additionalProperties: false
+        ceiling:
+          description: The effect of a cap on early flushes.
+          type: object
+          required:
+            - saved_dollars_per_month
+          properties:
+            saved_dollars_per_month:
+              description: An estimate of what `--max-early-flushes 0` would save.
+              type: number
+          additionalProperties: false
+        clients:
+          description: The Kafka clients with the most requests that did not wait for the commit interval.
+          type: array
+          items:
+            description: A Kafka client that causes early flushes.
+            type: object
+            required:
+              - client_id
+              - address
+              - cause
+              - slowed_by_ceiling
+              - requests
+              - last_request
+            properties:
+              client_id:
+                description: The beginning of an arbitrary string that the client has chosen. Escape it before you display it.
+                type: string
+                maxLength: 100
+              address:
+                type: string
+              cause:
+                description: "`prompt`, `bulk`, `narrow`, `probe` or `immediate`. Later releases can add names."
+                type: string
+              slowed_by_ceiling:
+                description: "`yes`, `no` or `maybe`. A client with the cause `probe` is slowed down if it waits for its responses."
+                type: string
+              requests:
+                type: integer
+                format: int64
+              last_request:
+                type: string
+                format: date-time
+            additionalProperties: false
+          maxItems: 10
+      additionalProperties: false
+    Deletion:
+      description: Deletes the beginning of partitions.
+      type: object
+      required:
+        - partitions
+      properties:
+        partitions:
+          type: array
+          items:
+            description: What to delete in one partition.
+            type: object
+            required:
+              - partition_id
+              - before_offset
+            properties:
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              before_offset:
+                description: "The new log start offset, or -1 for the high watermark."
+                type: integer
+                format: int64
+                minimum: -1
+            additionalProperties: false
+          maxItems: 1000
+      additionalProperties: false
+    DeletionAnswers:
+      description: The result of a deletion for each partition.
+      type: object
+      required:
+        - data
+      properties:
+        data:
+          type: array
+          items:
+            description: The result for one partition.
+            type: object
+            required:
+              - partition_id
+              - low_watermark
+              - kafka_error
+              - kafka_error_code
             properties:
               partition_id:
                 $ref: "#/components/schemas/PartitionId"
               low_watermark:
-                description: the new log start offset
-                allOf:
-                  - $ref: "#/components/schemas/OffsetOrNone"
+                description: "The new log start offset, or -1 after an error."
+                type: integer
+                format: int64
+                minimum: -1
               kafka_error:
                 $ref: "#/components/schemas/KafkaError"
-              kafka_error_code: {type: integer}
+              kafka_error_code:
+                type: integer
               message:
-                description: only for errors
+                description: Present only for errors.
                 type: string
             additionalProperties: false
       additionalProperties: false
-    ProducerId: {type: integer, format: int64, minimum: 0}
-    ProducerEpoch: {type: integer, minimum: 0, maximum: 32767}
+    DeliveryList:
+      description: The records that a worker receives from a queue.
+      type: object
+      required:
+        - kind
+        - results
+        - retry_after_ms
+        - data
+      properties:
+        kind:
+          const: KafkaDeliveryList
+        results:
+          description: "One for each acknowledgement, in the same order."
+          type: array
+          items:
+            $ref: "#/components/schemas/AcknowledgementResult"
+        retry_after_ms:
+          description: How long the worker should wait before its next request.
+          type: integer
+          minimum: 0
+        full:
+          description: True if there are no records only because a partition has reached its limit of locks. Otherwise absent.
+          type: boolean
+        retry_backoff_unset:
+          description: "True if the group has not set `tidemark.retry.backoff.ms`, not even to 0. Otherwise absent."
+          type: boolean
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Delivery"
+      additionalProperties: false
+    DeliveryQuery:
+      description: "Receives records from a queue, and can acknowledge earlier ones in the same request."
+      type: object
+      properties:
+        acknowledgements:
+          description: They can refer to at most 20 different locks.
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Acknowledgement"
+          maxItems: 500
+        lock_ms:
+          description: The duration of new and renewed locks. The default is the group's `share.record.lock.duration.ms`.
+          type:
+            - integer
+            - "null"
+          minimum: 1000
+          maximum: 3600000
+        limit:
+          description: The maximum number of records to receive. The default is 10.
+          type:
+            - integer
+            - "null"
+          minimum: 1
+          maximum: 500
+        max_wait_ms:
+          description: "How long to wait if no records are available. The default is 0. On AWS, the wait occupies one concurrent Lambda execution, of which a new account has ten."
+          type:
+            - integer
+            - "null"
+          minimum: 0
+          maximum: 20000
+        key_format:
+          $ref: "#/components/schemas/Format"
+        value_format:
+          $ref: "#/components/schemas/Format"
+      additionalProperties: false
+    EndedTransaction:
+      description: "The outcome of a transaction, with the producer id and epoch for the next one."
+      type: object
+      required:
+        - state
+        - producer_id
+        - producer_epoch
+      properties:
+        state:
+          description: PrepareCommit or PrepareAbort if a marker is still missing. Maintenance will write it.
+          $ref: "#/components/schemas/TransactionState"
+        producer_id:
+          type: integer
+          format: int64
+          minimum: 0
+        producer_epoch:
+          type: integer
+          minimum: 0
+          maximum: 32767
+      additionalProperties: false
+    Format:
+      description: |-
+        How keys and values are returned.
+
+        * `auto`: JSON objects and arrays are returned as JSON, other text as STRING, and everything else as BINARY.
+        * `binary`: Everything is returned as base64, and nothing is decoded with its schema.
+        * `string`: Text is returned as STRING, even if it is JSON.
+        * `json`: Any valid JSON is returned as JSON.
+      type: string
+      enum:
+        - auto
+        - binary
+        - string
+        - json
+      default: auto
+    GroupConfigChanges:
+      description: Changes several configs of a group at once.
+      type: object
+      required:
+        - data
+      properties:
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConfigChange"
+          maxItems: 100
+        validate_only:
+          description: "If true, the request is validated, but no config is changed."
+          type:
+            - boolean
+            - "null"
+      additionalProperties: false
+    GroupConfigList:
+      description: All configs of a group.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaGroupConfigList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            description: One config of a group.
+            type: object
+            required:
+              - name
+              - value
+              - is_default
+            properties:
+              name:
+                type: string
+              value:
+                type: string
+              is_default:
+                type: boolean
+            additionalProperties: false
+      additionalProperties: false
+    IsolationLevel:
+      description: The values of Kafka's consumer config `isolation.level`.
+      type: string
+      enum:
+        - read_uncommitted
+        - read_committed
+    ListMetadata:
+      description: Links to a list and to its next page.
+      type: object
+      required:
+        - self
+        - next
+      properties:
+        self:
+          description: The path of the list's URL.
+          type: string
+        next:
+          description: "The path and query of the next page, or null on the last page."
+          type:
+            - string
+            - "null"
+      additionalProperties: false
+    Metadata:
+      description: "Identifies a resource, as in Confluent's REST API v3."
+      type: object
+      required:
+        - self
+        - resource_name
+      properties:
+        self:
+          description: The path of the resource's URL.
+          type: string
+        resource_name:
+          description: "A unique name, such as `crn:///kafka=tidemark/topic=orders`."
+          type: string
+      additionalProperties: false
+    Move:
+      description: The effect of a seek on one partition.
+      type: object
+      required:
+        - topic_name
+        - partition_id
+        - offset
+        - previous_offset
+        - skipped
+        - read_again
+      properties:
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          description: The offset of the next record after the seek.
+          $ref: "#/components/schemas/Offset"
+        previous_offset:
+          description: "The position before the seek, or null if there was none."
+          type:
+            - integer
+            - "null"
+          format: int64
+        skipped:
+          description: The number of offsets that the seek skips.
+          type: integer
+          format: int64
+        read_again:
+          description: The number of offsets that will be read again.
+          type: integer
+          format: int64
+      additionalProperties: false
+    NewPassword:
+      description: "Creates a user, or changes a user's password."
+      type: object
+      required:
+        - password
+      properties:
+        password:
+          type: string
+          minLength: 1
+          maxLength: 1024
+        must_exist:
+          description: "If true, a missing user results in status 404 instead of being created."
+          type:
+            - boolean
+            - "null"
+      additionalProperties: false
     NewProducer:
+      description: "Requests a producer id and epoch, like Kafka's InitProducerId."
       type: object
       properties:
         transactional_id:
-          description: absent or null for a producer without transactions
-          type: [string, "null"]
+          description: Absent or null for a producer without transactions.
+          type:
+            - string
+            - "null"
           minLength: 1
           maxLength: 512
         transaction_timeout_ms:
-          description: a transaction that is open for a longer time is aborted; 60000 if it is absent
-          type: [integer, "null"]
+          description: A transaction that stays open for longer than this is aborted. The default is 60000.
+          type:
+            - integer
+            - "null"
           format: int32
         producer_id:
-          description: the current id of a producer that continues after an error
-          type: [integer, "null"]
+          description: The current id of a producer that resumes after an error.
+          type:
+            - integer
+            - "null"
           format: int64
         producer_epoch:
-          description: required with `producer_id`
-          type: [integer, "null"]
+          description: Required with `producer_id`.
+          type:
+            - integer
+            - "null"
+          minimum: -32768
+          maximum: 32767
       additionalProperties: false
-    Producer:
+    NewQueue:
+      description: The settings with which a queue is created.
       type: object
-      required: [producer_id, producer_epoch]
       properties:
-        producer_id:
-          $ref: "#/components/schemas/ProducerId"
-        producer_epoch:
-          $ref: "#/components/schemas/ProducerEpoch"
+        start:
+          description: "`earliest`, `latest`, an RFC 3339 time or epoch milliseconds. The default is the group's `share.auto.offset.reset`, which defaults to `latest`."
+          type:
+            - string
+            - "null"
+        dead_letters:
+          description: Whether a group without a dead-letter topic gets the topic `dlq.<group id>`. The default is true.
+          type:
+            - boolean
+            - "null"
+        retry_backoff_ms:
+          description: "How long a released record waits before it is delivered again. The delay doubles with each further delivery, up to 15 minutes. The value becomes the group's `tidemark.retry.backoff.ms`, unless the group has already set that config. For a group's first queue, the default is 10000."
+          type:
+            - integer
+            - "null"
+          minimum: 0
+          maximum: 900000
       additionalProperties: false
-    TransactionEnd:
+    NewQueueFunction:
+      description: The function that a queue invokes.
       type: object
-      required: [producer_id, producer_epoch, committed]
+      required:
+        - function
       properties:
-        producer_id:
-          $ref: "#/components/schemas/ProducerId"
-        producer_epoch:
-          $ref: "#/components/schemas/ProducerEpoch"
-        committed:
-          description: true to commit, false to abort
-          type: boolean
+        function:
+          description: "The ARN of a Lambda function that the deployment may invoke. On a local server, a URL."
+          type: string
+          maxLength: 500
+        concurrency:
+          $ref: "#/components/schemas/NewQueueFunctionConcurrency"
+        batch_size:
+          $ref: "#/components/schemas/NewQueueFunctionBatchSize"
+        decode:
+          $ref: "#/components/schemas/NewQueueFunctionDecode"
+        start_paused:
+          description: "If true, a new function starts paused. An existing one keeps its state."
+          type:
+            - boolean
+            - "null"
       additionalProperties: false
-    TransactionState:
-      description: Kafka's name of the state
-      enum: [Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort]
-    EndedTransaction:
+    NewQueueFunctionBatchSize:
+      description: The maximum number of records in one invocation.
+      type:
+        - integer
+        - "null"
+      minimum: 1
+      maximum: 500
+      default: 10
+    NewQueueFunctionConcurrency:
+      description: "The maximum number of concurrent invocations, across all partitions."
+      type:
+        - integer
+        - "null"
+      minimum: 1
+      maximum: 100
+      default: 10
+    NewQueueFunctionDecode:
+      description: Whether the function receives JSON for each key and value that has a schema.
+      type:
+        - boolean
+        - "null"
+      default: false
+    NewTopic:
+      description: Creates a topic.
       type: object
-      required: [state, producer_id, producer_epoch]
+      required:
+        - topic_name
       properties:
-        state:
-          description: the state is Prepare… if a marker is missing; maintenance will write it
-          allOf:
-            - $ref: "#/components/schemas/TransactionState"
-        producer_id:
-          $ref: "#/components/schemas/ProducerId"
-        producer_epoch:
-          $ref: "#/components/schemas/ProducerEpoch"
+        topic_name:
+          description: "1 to 249 letters, digits, '.', '_' and '-'."
+          type: string
+        partitions_count:
+          description: "From 1 to 1,000. If it is absent or -1, the topic has one partition."
+          type:
+            - integer
+            - "null"
+          format: int32
+        replication_factor:
+          description: "Stored and reported, but without effect, because the underlying stores replicate all data."
+          type:
+            - integer
+            - "null"
+          minimum: -32768
+          maximum: 32767
+        replicas_assignments:
+          description: "An alternative to `partitions_count` and `replication_factor`, with one entry for each partition."
+          type:
+            - array
+            - "null"
+          items:
+            description: The replicas of one partition.
+            type: object
+            required:
+              - partition_id
+              - broker_ids
+            properties:
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              broker_ids:
+                description: Only the number of brokers matters.
+                type: array
+                items:
+                  type: integer
+                maxItems: 32767
+                minItems: 1
+            additionalProperties: false
+          maxItems: 1000
+        configs:
+          type:
+            - array
+            - "null"
+          items:
+            description: A topic config.
+            type: object
+            required:
+              - name
+              - value
+            properties:
+              name:
+                type: string
+              value:
+                type: string
+            additionalProperties: false
+          maxItems: 100
+        validate_only:
+          description: "If true, the request is validated, but no topic is created."
+          type:
+            - boolean
+            - "null"
       additionalProperties: false
-    Transaction:
+    OffsetReset:
+      description: "Moves the committed offsets of a consumer group in one topic. Specify either `timestamp`, or both `partition_id` and `offset`, or `partitions`."
       type: object
-      required: [kind, metadata, cluster_id, transactional_id, state, producer_id, producer_epoch, transaction_timeout_ms, start_timestamp, partitions]
+      required:
+        - topic_name
       properties:
-        kind: {const: KafkaTransaction}
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        timestamp:
+          description: "The group continues with the first record at or after this time, in all partitions or in `partition_id`."
+          $ref: "#/components/schemas/TimestampText"
+        offset:
+          $ref: "#/components/schemas/Offset"
+        partitions:
+          type:
+            - array
+            - "null"
+          items:
+            description: The new offset for one partition.
+            type: object
+            required:
+              - partition_id
+              - offset
+            properties:
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              offset:
+                $ref: "#/components/schemas/Offset"
+            additionalProperties: false
+          maxItems: 1000
+        validate_only:
+          description: "If true, the response reports what the request would do, but nothing is moved."
+          type:
+            - boolean
+            - "null"
+        allow:
+          description: A reset to a time that would skip unread records fails with CONSENT_NEEDED unless this list contains `skip_records`.
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Consent"
+          maxItems: 4
+      additionalProperties: false
+      examples:
+        - topic_name: orders
+          timestamp: 2026-12-21T09:30:00Z
+    OffsetsAnswers:
+      description: The result of a lookup for each partition.
+      type: object
+      required:
+        - data
+      properties:
+        data:
+          type: array
+          items:
+            description: "The result for one partition. As in Kafka, -1 means that there is no such offset, timestamp or epoch."
+            type: object
+            required:
+              - topic_name
+              - partition_id
+              - offset
+              - timestamp
+              - leader_epoch
+              - kafka_error
+              - kafka_error_code
+            properties:
+              topic_name:
+                type: string
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              offset:
+                type: integer
+                format: int64
+                minimum: -1
+              timestamp:
+                type: integer
+                format: int64
+                minimum: -1
+              leader_epoch:
+                type: integer
+                minimum: -1
+              kafka_error:
+                $ref: "#/components/schemas/KafkaError"
+              kafka_error_code:
+                type: integer
+              message:
+                description: Present only for errors.
+                type: string
+            additionalProperties: false
+      additionalProperties: false
+    OffsetsQuery:
+      description: "Looks up offsets in several partitions, like Kafka's ListOffsets."
+      type: object
+      required:
+        - partitions
+      properties:
+        isolation_level:
+          description: The default is `read_uncommitted`.
+          type:
+            - string
+            - "null"
+          enum:
+            - read_uncommitted
+            - read_committed
+            - null
+        include_timestamps:
+          description: The same as the query parameter with this name.
+          type:
+            - boolean
+            - "null"
+        partitions:
+          type: array
+          items:
+            description: The lookup in one partition.
+            type: object
+            required:
+              - partition_id
+              - timestamp
+            properties:
+              topic_name:
+                description: "Required unless the path names the topic, in which case it must not name another one."
+                type:
+                  - string
+                  - "null"
+              partition_id:
+                $ref: "#/components/schemas/PartitionId"
+              timestamp:
+                description: "Epoch milliseconds, or one of Kafka's special values: -1 latest, -2 earliest, -3 max timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload."
+                type: integer
+                format: int64
+            additionalProperties: false
+          maxItems: 1000
+      additionalProperties: false
+    Partition:
+      description: "A partition, with its offsets and its size."
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - partition_id
+        - log_start_offset
+        - last_stable_offset
+        - high_watermark
+        - size_bytes
+        - stored_bytes
+        - replicas
+        - reassignment
+      properties:
+        kind:
+          const: KafkaPartition
         metadata:
           $ref: "#/components/schemas/Metadata"
-        cluster_id: {type: string}
-        transactional_id: {type: string}
-        state:
-          $ref: "#/components/schemas/TransactionState"
-        producer_id:
-          $ref: "#/components/schemas/ProducerId"
-        producer_epoch:
-          $ref: "#/components/schemas/ProducerEpoch"
-        transaction_timeout_ms: {type: integer, minimum: 1, maximum: 900000}
-        start_timestamp:
-          description: start time of the open transaction; null if none is open
-          type: [integer, "null"]
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        log_start_offset:
+          $ref: "#/components/schemas/Offset"
+        last_stable_offset:
+          $ref: "#/components/schemas/Offset"
+        high_watermark:
+          description: The offset that the next record will get.
+          $ref: "#/components/schemas/Offset"
+        size_bytes:
+          description: The total size of the batches. Removed records stop counting once maintenance has deleted them and has recounted the partition.
+          type: integer
           format: int64
+          minimum: 0
+        stored_bytes:
+          description: The space that these batches occupy after segment compression.
+          type: integer
+          format: int64
+          minimum: 0
+        dropped_offsets:
+          description: "Present only after a restore. These ranges have no records, and never will."
+          type: array
+          items:
+            description: A range of offsets.
+            type: object
+            required:
+              - from_offset
+              - to_offset
+            properties:
+              from_offset:
+                $ref: "#/components/schemas/Offset"
+              to_offset:
+                description: The first offset after the range.
+                $ref: "#/components/schemas/Offset"
+            additionalProperties: false
+        key_index:
+          description: |-
+            Present only with the config `tidemark.key.index=true`.
+
+            The coverage of the key index. Each offset outside `dropped_offsets` is counted in exactly one field.
+          type: object
+          required:
+            - indexed
+            - missing
+            - recent
+          properties:
+            indexed:
+              type: integer
+              format: int64
+              minimum: 0
+            missing:
+              description: "Offsets that are merged but not indexed, so that a read by key scans them."
+              type: integer
+              format: int64
+              minimum: 0
+            recent:
+              description: "Offsets that are not merged yet. Until then, they are covered by small filters or scanned."
+              type: integer
+              format: int64
+              minimum: 0
+          additionalProperties: false
+        erasures:
+          description: |-
+            Present only while the partition has unfinished erasure requests from `keys:erase`.
+
+            The unfinished erasure requests. Each is counted in exactly one of the first three fields.
+          type: object
+          required:
+            - erasing
+            - tombstones
+            - failed
+            - oldest_timestamp
+          properties:
+            erasing:
+              description: Requests whose key still has earlier records.
+              type: integer
+              minimum: 0
+            tombstones:
+              description: Requests of which only the tombstone is left.
+              type: integer
+              minimum: 0
+            failed:
+              description: "Requests whose tombstone was lost, and which must be repeated. They are reported for 30 days."
+              type: integer
+              minimum: 0
+            oldest_timestamp:
+              description: "The time of the oldest request, in epoch milliseconds."
+              type: integer
+              format: int64
+            offsets:
+              description: The offsets of the tombstones of the requests that have not failed. Absent in a list of partitions.
+              type: array
+              items:
+                type: integer
+                format: int64
+          additionalProperties: false
+        replicas:
+          $ref: "#/components/schemas/Related"
+        reassignment:
+          $ref: "#/components/schemas/Related"
+      additionalProperties: false
+    PartitionErasure:
+      description: The result of an erasure request for a partition.
+      type: object
+      required:
+        - partition_id
+        - offset
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          description: The offset of the tombstone.
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
+    PartitionList:
+      description: All partitions of a topic.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaPartitionList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Partition"
+      additionalProperties: false
+    PartitionOffset:
+      description: "The result of a lookup in one partition. As in Kafka, -1 means that there is no such offset, timestamp or epoch."
+      type: object
+      required:
+        - kind
+        - topic_name
+        - partition_id
+        - offset
+        - timestamp
+        - leader_epoch
+      properties:
+        kind:
+          const: KafkaPartitionOffset
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          type: integer
+          format: int64
+          minimum: -1
+        timestamp:
+          type: integer
+          format: int64
+          minimum: -1
+        leader_epoch:
+          type: integer
+          minimum: -1
+      additionalProperties: false
+    PartitionWithOffsets:
+      description: The earliest and the latest offset of a partition.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - partition_id
+        - earliest_offset
+        - latest_offset
+      properties:
+        kind:
+          const: KafkaPartitionWithOffsets
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        earliest_offset:
+          $ref: "#/components/schemas/Offset"
+        latest_offset:
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
+    Producer:
+      description: The id and the epoch with which a producer writes.
+      type: object
+      required:
+        - producer_id
+        - producer_epoch
+      properties:
+        producer_id:
+          type: integer
+          format: int64
+          minimum: 0
+        producer_epoch:
+          type: integer
+          minimum: 0
+          maximum: 32767
+      additionalProperties: false
+    Queue:
+      description: A queue and its progress.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - group_id
+        - lag
+        - held
+        - dead_letter_topic
+        - dead_letters
+        - waiting
+        - lag_seconds
+        - retry_backoff_ms
+        - partitions
+        - function
+      properties:
+        kind:
+          const: KafkaQueue
+        warning:
+          description: "Present if the request succeeded, but probably did not do what was intended."
+          type: string
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        group_id:
+          type: string
+        lag:
+          description: The sum over all partitions.
+          type: integer
+          format: int64
+          minimum: 0
+        held:
+          description: The sum over all partitions.
+          type: integer
+          format: int64
+          minimum: 0
+        dead_letter_topic:
+          type:
+            - string
+            - "null"
+        dead_letters:
+          description: "The number of this queue's dead letters in the dead-letter topic. Null if there is no such topic, if the caller may not describe it, or if its dead letters cannot be counted."
+          type:
+            - integer
+            - "null"
+          format: int64
+        waiting:
+          description: The sum over all partitions.
+          type: integer
+          format: int64
+          minimum: 0
+        lag_seconds:
+          description: "The maximum over all partitions, or null if it is null for any of them."
+          type:
+            - integer
+            - "null"
+          format: int64
+        retry_backoff_ms:
+          description: The group's `tidemark.retry.backoff.ms`.
+          type: integer
         partitions:
-          description: partitions of the open transaction
+          type: array
+          items:
+            $ref: "#/components/schemas/QueuePartition"
+        function:
+          description: Null if the queue does not invoke a function.
+          oneOf:
+            - $ref: "#/components/schemas/QueueFunction"
+            - type: "null"
+        moves:
+          description: Present only in the response to a seek to a time.
+          type: array
+          items:
+            $ref: "#/components/schemas/Move"
+      additionalProperties: false
+    QueueFunction:
+      description: "The function that a queue invokes, and its state."
+      type: object
+      required:
+        - function
+        - concurrency
+        - batch_size
+        - decode
+        - state
+        - is_calling
+        - last_error
+        - last_error_time
+        - redrive_lag
+      properties:
+        function:
+          description: "The credentials and the query string of a URL are hidden from callers without ALTER on the cluster. Without READ on the topic, the path is hidden too."
+          type: string
+        concurrency:
+          type: integer
+        batch_size:
+          type: integer
+        decode:
+          type: boolean
+        state:
+          description: |-
+            WAITING if the last invocation was rejected, for example because the function is throttled or does not exist, or while invocations without a response use up all of `concurrency`. PAUSED after `:pause`.
+
+            What the function is doing.
+          type: string
+          enum:
+            - IDLE
+            - RUNNING
+            - WAITING
+            - PAUSED
+        is_calling:
+          description: "Whether an invocation may still be running, even during a pause."
+          type: boolean
+        last_error:
+          description: "The last error since the function was set or resumed. Null if there was none, or if the caller lacks READ on the topic."
+          type:
+            - string
+            - "null"
+        last_error_time:
+          type:
+            - string
+            - "null"
+          format: date-time
+        redrive_lag:
+          description: The number of offsets of the dead-letter topic that a redrive has not processed yet.
+          type: integer
+          format: int64
+      additionalProperties: false
+    QueueList:
+      description: One page of the queues of all topics.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+        - unlisted_queues
+      properties:
+        kind:
+          const: KafkaQueueList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/QueueName"
+        unlisted_queues:
+          description: "For each group that the caller may describe, the number of queues that this page omits because the caller may not describe their topics. The last page can therefore be empty."
+          type: object
+          additionalProperties:
+            type: integer
+      additionalProperties: false
+    QueueName:
+      description: A queue in a list.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - group_id
+      properties:
+        kind:
+          const: KafkaQueueName
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        group_id:
+          type: string
+      additionalProperties: false
+    QueuePartition:
+      description: A queue's progress in one partition.
+      type: object
+      required:
+        - partition_id
+        - start_offset
+        - lag
+        - held
+        - dead
+        - skipped
+        - waiting
+        - lag_seconds
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        start_offset:
+          description: All offsets below this one are finished.
+          type: integer
+          format: int64
+        lag:
+          description: "The number of unfinished offsets, including `held`, `dead` and `waiting`."
+          type: integer
+          format: int64
+        held:
+          description: "The number of offsets that have been delivered but not acknowledged, even if their lock has expired."
+          type: integer
+          format: int64
+        dead:
+          description: The number of offsets whose dead letter has not been written yet.
+          type: integer
+          format: int64
+        skipped:
+          description: "The number of offsets that were deleted before the queue finished them, since the last seek."
+          type: integer
+          format: int64
+        waiting:
+          description: The number of released offsets whose next delivery is not due yet.
+          type: integer
+          format: int64
+        lag_seconds:
+          description: "The age of the record at `start_offset`, as defined in `docs/reference/delivery.md#lag-metrics`. It is 0 if there is no lag, and null if the record could not be read."
+          type:
+            - integer
+            - "null"
+          format: int64
+      additionalProperties: false
+    Quota:
+      description: "The quota of a user, of a client id, or of a combination of both."
+      type: object
+      required:
+        - user_name
+        - client_id
+        - producer_byte_rate
+        - consumer_byte_rate
+      properties:
+        user_name:
+          description: An empty string stands for the default of all users.
+          type:
+            - string
+            - "null"
+        client_id:
+          description: An empty string stands for the default of all client ids.
+          type:
+            - string
+            - "null"
+        producer_byte_rate:
+          description: Bytes written per second.
+          type:
+            - integer
+            - "null"
+          format: int64
+          minimum: 1
+        consumer_byte_rate:
+          description: Bytes read per second.
+          type:
+            - integer
+            - "null"
+          format: int64
+          minimum: 1
+      additionalProperties: false
+    QuotaList:
+      description: "All quotas, and the clients that have exceeded them."
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+        - throttled
+      properties:
+        kind:
+          const: QuotaList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Quota"
+        throttled:
+          description: "The clients that the responding server has throttled in the last hour, limited to the latest 100 for each kind of quota."
+          type: array
+          items:
+            description: A user or a client id that has exceeded its quota.
+            type: object
+            required:
+              - user_name
+              - client_id
+              - quota
+              - byte_rate
+              - throttled_ms
+              - throttled_until
+            properties:
+              user_name:
+                description: Null if all users share the quota.
+                type:
+                  - string
+                  - "null"
+              client_id:
+                description: Null if all client ids share the quota.
+                type:
+                  - string
+                  - "null"
+              quota:
+                description: '`producer_byte_rate` or `consumer_byte_rate`.'
+                type: string
+              byte_rate:
+                type: integer
+                format: int64
+              throttled_ms:
+                description: The sum of all throttle times.
+                type: integer
+                format: int64
+              throttled_until:
+                type: string
+                format: date-time
+            additionalProperties: false
+      additionalProperties: false
+    Related:
+      description: A link to another resource.
+      type: object
+      required:
+        - related
+      properties:
+        related:
+          description: The path of the resource's URL.
+          type: string
+      additionalProperties: false
+    Rights:
+      description: The permissions of the caller.
+      type: object
+      required:
+        - kind
+        - metadata
+        - may_create_topics
+        - may_create_queues
+        - may_register_schemas
+        - cluster_operations
+      properties:
+        kind:
+          const: Rights
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        may_create_topics:
+          description: True if there is at least one name with which the caller may create a topic.
+          type: boolean
+        may_create_queues:
+          description: True if the caller may read at least one topic and one group.
+          type: boolean
+        may_register_schemas:
+          description: True if the caller may write to at least one topic.
+          type: boolean
+        cluster_operations:
+          type: array
+          items:
+            type: string
+        topic_operations:
+          description: Present only with the parameter `topic_name`.
+          type: array
+          items:
+            type: string
+        group_operations:
+          description: Present only with the parameter `group_id`.
+          type: array
+          items:
+            type: string
+      additionalProperties: false
+    ServerList:
+      description: The live servers.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+        - version
+      properties:
+        kind:
+          const: ServerList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            description: One server.
+            type: object
+            required:
+              - broker_id
+              - address
+              - rack
+              - is_self
+            properties:
+              broker_id:
+                type: integer
+              address:
+                description: The host and port for Kafka clients.
+                type: string
+              rack:
+                type:
+                  - string
+                  - "null"
+              is_self:
+                description: True for the responding server.
+                type: boolean
+            additionalProperties: false
+        version:
+          description: "The release of the responding server, as printed by `tidemark --version`."
+          type: string
+        certificate_expiry:
+          description: When the responding server's certificate expires. Absent without TLS.
+          type: string
+          format: date-time
+      additionalProperties: false
+    Subscription:
+      description: "A subscription, with its settings and its progress."
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - subscription_name
+        - function
+        - start
+        - batch_size
+        - tries
+        - dead_letters
+        - decode
+        - batch_window_ms
+        - filters
+        - state
+        - partitions
+      properties:
+        kind:
+          const: KafkaSubscription
+        warning:
+          description: "Present if the request succeeded, but probably did not do what was intended."
+          type: string
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        subscription_name:
+          type: string
+        function:
+          description: "For callers without ALTER on the cluster, the credentials and the query string of a URL are shown as `***`."
+          type: string
+        start:
+          type: string
+        batch_size:
+          type: integer
+        tries:
+          type: integer
+        dead_letters:
+          type: boolean
+        decode:
+          type: boolean
+        batch_window_ms:
+          type: integer
+        filters:
           type: array
           items:
             type: object
-            required: [topic_name, partition_id]
+            additionalProperties: true
+        replay:
+          description: |-
+            Present only if this subscription is a replay.
+
+            The selection and the progress of a replay. Times are in epoch milliseconds.
+          type: object
+          required:
+            - subscription_name
+            - mark
+            - handled
+            - uncompared
+            - held_back
+            - from
+            - to
+            - conditions
+          properties:
+            subscription_name:
+              description: The subscription whose records are replayed.
+              type: string
+            mark:
+              description: "The time at which the replay started, which is also the value of the header `tidemark-replay`."
+              type: integer
+              format: int64
+            handled:
+              description: The number of records that the function has processed.
+              type: integer
+              format: int64
+            uncompared:
+              description: The number of records that were skipped because the conditions could not parse or compare them.
+              type: integer
+              format: int64
+            held_back:
+              description: The number of offsets that cannot be read until an open transaction ends.
+              type: integer
+              format: int64
+            from:
+              type: integer
+              format: int64
+            to:
+              type:
+                - integer
+                - "null"
+              format: int64
+            conditions:
+              description: "The other fields of the replay request as JSON, or an empty string if it had none. Once the replay is DONE and an hour old, this is a fixed placeholder."
+              type: string
+          additionalProperties: false
+        state:
+          $ref: "#/components/schemas/SubscriptionState"
+        reason:
+          description: "In the state WAITING, a sentence that says where the subscription is blocked, and why."
+          type: string
+        pending_dead_letters:
+          description: "The number of dead letters that no redrive has sent yet, including those of replays. It is computed from the offsets of the dead-letter topic. Absent for a replay, and if `dead_letters` is false."
+          type: integer
+          format: int64
+        redrive:
+          description: |-
+            Present after the first redrive.
+
+            The progress of the latest redrive.
+          type: object
+          required:
+            - state
+            - lag
+            - failed_again
+            - last_error
+          properties:
+            state:
+              $ref: "#/components/schemas/SubscriptionState"
+            lag:
+              description: The number of dead letters that remain to be sent.
+              type: integer
+              format: int64
+            failed_again:
+              description: "The number of dead letters that failed again, across all redrives."
+              type: integer
+              format: int64
+            last_error:
+              description: "Why the last invocation failed. Empty if it succeeded, or if the redrive is DONE."
+              type: string
+          additionalProperties: false
+        partitions:
+          type: array
+          items:
+            $ref: "#/components/schemas/SubscriptionProgress"
+        is_calling:
+          description: "Present only during a pause. Whether an invocation for the subscription, its redrive or its replay may still be running."
+          type: boolean
+        moves:
+          description: Present only in the response to a seek to a time.
+          type: array
+          items:
+            $ref: "#/components/schemas/Move"
+      additionalProperties: false
+    SubscriptionList:
+      description: One page of a topic's subscriptions.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaSubscriptionList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Subscription"
+      additionalProperties: false
+    SubscriptionNameList:
+      description: The subscriptions of all topics that the caller may read.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: SubscriptionNameList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            description: Identifies a subscription.
+            type: object
+            required:
+              - topic_name
+              - subscription_name
             properties:
-              topic_name: {type: string}
+              topic_name:
+                type: string
+              subscription_name:
+                type: string
+            additionalProperties: false
+      additionalProperties: false
+    SubscriptionProgress:
+      description: A subscription's progress in one partition.
+      type: object
+      required:
+        - partition_id
+        - state
+        - next_offset
+        - lag
+        - lag_seconds
+        - tries
+        - dead_letters
+        - skipped
+        - last_error
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        state:
+          $ref: "#/components/schemas/SubscriptionState"
+        next_offset:
+          type: integer
+          format: int64
+        lag:
+          description: The number of offsets that have not been delivered yet.
+          type: integer
+          format: int64
+        lag_seconds:
+          description: "The age of the next record, measured as for a queue, or 0 if all records have been delivered."
+          type: integer
+          format: int64
+        tries:
+          description: How many times the function has failed for the next record on its own.
+          type: integer
+        dead_letters:
+          description: "The number of dead letters since the subscription was created, excluding those of its replays."
+          type: integer
+          format: int64
+        skipped:
+          description: The number of offsets that were deleted before they were delivered.
+          type: integer
+          format: int64
+        last_error:
+          description: Why the last invocation failed. Empty if it succeeded.
+          type: string
+        error_name:
+          description: "Present only if a replay is blocked by its conditions: INVALID_CONDITION or DECIMAL_MARK_NEEDED."
+          $ref: "#/components/schemas/ErrorName"
+        retry_at:
+          description: "After a failure, the earliest time of the next attempt, in RFC 3339 format."
+          type: string
+      additionalProperties: false
+    SubscriptionSeek:
+      description: "Moves a subscription or a queue. Specify either `timestamp`, or both `partition_id` and `offset`."
+      type: object
+      properties:
+        timestamp:
+          description: An RFC 3339 time or epoch milliseconds. Every partition continues with its first record at or after this time.
+          type:
+            - string
+            - "null"
+        partition_id:
+          type:
+            - integer
+            - "null"
+          minimum: 0
+        offset:
+          type:
+            - integer
+            - "null"
+          format: int64
+          minimum: 0
+        forward_only:
+          description: "Only with `offset`. If true, a partition that has already delivered the record at this offset is not moved."
+          type:
+            - boolean
+            - "null"
+        validate_only:
+          description: "Only with `timestamp`. If true, the response contains `moves`, but nothing is moved."
+          type:
+            - boolean
+            - "null"
+        allow:
+          description: A seek to a time that would skip unprocessed records fails with CONSENT_NEEDED unless this list contains `skip_records`.
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Consent"
+          maxItems: 4
+      additionalProperties: false
+    SubscriptionSettings:
+      description: The settings of a subscription.
+      type: object
+      required:
+        - function
+      properties:
+        function:
+          description: "The ARN of a Lambda function. On a local server, a URL that accepts POST requests."
+          type: string
+          maxLength: 500
+        start:
+          description: "Where a new subscription starts: `earliest`, `latest` (the default), an RFC 3339 time or epoch milliseconds."
+          type:
+            - string
+            - "null"
+        batch_size:
+          $ref: "#/components/schemas/SubscriptionSettingsBatchSize"
+        tries:
+          $ref: "#/components/schemas/SubscriptionSettingsTries"
+        dead_letters:
+          $ref: "#/components/schemas/SubscriptionSettingsDeadLetters"
+        decode:
+          $ref: "#/components/schemas/SubscriptionSettingsDecode"
+        filters:
+          description: "Patterns on `key`, `value` and `headers`, in the syntax of Lambda's event filters, with at most 4,096 characters in total. If there are any, records that match none of them are skipped without an invocation. For a record with a schema, a condition also matches the typed meaning of the JSON, such as a Protobuf `int64` or `false`."
+          type:
+            - array
+            - "null"
+          items:
+            type: object
+            additionalProperties: true
+          maxItems: 10
+          examples:
+            -   - value:
+                    type:
+                      - paid
+        batch_window_ms:
+          $ref: "#/components/schemas/SubscriptionSettingsBatchWindowMs"
+        start_paused:
+          description: "If true, a new subscription starts paused. An existing one keeps its state."
+          type:
+            - boolean
+            - "null"
+      additionalProperties: false
+    SubscriptionSettingsBatchSize:
+      description: The maximum number of records in one invocation.
+      type:
+        - integer
+        - "null"
+      minimum: 1
+      maximum: 10000
+      default: 100
+    SubscriptionSettingsBatchWindowMs:
+      description: "How long to wait for a full batch. On AWS, the wait occupies one concurrent Lambda execution, of which a new account has ten."
+      type:
+        - integer
+        - "null"
+      minimum: 0
+      maximum: 300000
+      default: 0
+    SubscriptionSettingsDeadLetters:
+      description: "Whether a record that the function cannot process is written to the topic `<topic>.<subscription>.dead`. If false, delivery stops at that record."
+      type:
+        - boolean
+        - "null"
+      default: true
+    SubscriptionSettingsDecode:
+      description: Whether the function receives JSON for each key and value that has a schema.
+      type:
+        - boolean
+        - "null"
+      default: false
+    SubscriptionSettingsTries:
+      description: How many times the function may fail for one record.
+      type:
+        - integer
+        - "null"
+      minimum: 1
+      maximum: 100
+      default: 5
+    SubscriptionState:
+      description: |-
+        The state of a subscription, or of one of its partitions.
+
+        * `ACTIVE`: Records are being delivered.
+        * `PAUSED`: Delivery has been stopped with `:pause`.
+        * `WAITING`: Errors are blocking delivery: three consecutive attempts have failed, or the last attempt has failed and the next record is a minute old or has used all its attempts. Delivery is retried within 15 minutes, or immediately after `:resume`.
+        * `DONE`: A replay or a redrive has finished.
+      type: string
+      enum:
+        - ACTIVE
+        - PAUSED
+        - WAITING
+        - DONE
+    Table:
+      description: The Iceberg table of a topic. A run is one execution of the job that copies records into the table.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - table_name
+        - state
+        - metadata_location
+        - lag
+        - missed_offsets
+        - rows_with_error
+        - held_partitions
+        - last_error
+        - duckdb_command
+        - columns
+        - derived_columns
+        - repairing
+        - refused_columns
+        - next_offsets
+        - end_offsets
+      properties:
+        kind:
+          const: KafkaTable
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        table_name:
+          description: The table's name in the catalog and in SQL.
+          type: string
+        state:
+          description: |-
+            BLOCKED means that a table with this name holds the rows of another topic.
+
+            Whether records are being copied.
+          type: string
+          enum:
+            - ACTIVE
+            - PAUSED
+            - BLOCKED
+            - TOPIC_DELETED
+            - DROPPING
+        metadata_location:
+          description: Iceberg's metadata file after the last run. Null until a run has created the table.
+          type:
+            - string
+            - "null"
+        lag:
+          description: "The number of records that have not been copied yet, including aborted records and transaction markers between them. Null unless the state is ACTIVE or PAUSED, and if a partition cannot be read."
+          type:
+            - integer
+            - "null"
+          format: int64
+        missed_offsets:
+          description: The number of offsets that were deleted before they were copied.
+          type: integer
+          format: int64
+        rows_with_error:
+          description: "The number of rows whose `kafka_error` is not NULL, as of the last run."
+          type: integer
+          format: int64
+        held_partitions:
+          description: The number of partitions in which retention or compaction is waiting for the table.
+          type: integer
+        last_error:
+          description: Why the last run failed. Empty if it succeeded.
+          type: string
+        duckdb_command:
+          description: A shell command that opens the table in DuckDB. Null until a run has created the table.
+          type:
+            - string
+            - "null"
+        columns:
+          description: The declared columns. Every table also has the columns whose names start with `kafka_`.
+          type: array
+          items:
+            $ref: "#/components/schemas/TableColumn"
+        derived_columns:
+          description: "The columns that come from schemas or from other programs, sorted by name."
+          type: array
+          items:
+            description: A column that was not declared.
+            type: object
+            required:
+              - name
+              - type
+            properties:
+              name:
+                type: string
+              type:
+                type: string
+            additionalProperties: false
+        repairing:
+          description: Whether a repair of `refused_columns` has been requested and has not finished.
+          type: boolean
+        refused_columns:
+          description: "The first 100 columns that Spark rejects, sorted by name."
+          type: array
+          items:
+            description: A column that Spark rejects.
+            type: object
+            required:
+              - name
+              - reason
+            properties:
+              name:
+                description: "For a nested column, a path such as `items[].at`."
+                type: string
+              reason:
+                type: string
+                enum:
+                  - TIME
+                  - RESERVED_NAME
+            additionalProperties: false
+        next_offsets:
+          description: "For each partition, the next offset to copy. Empty if `lag` is null."
+          type: array
+          items:
+            type: integer
+            format: int64
+        end_offsets:
+          description: "For each partition, the offset at which the table has no lag. Empty if `lag` is null."
+          type: array
+          items:
+            type: integer
+            format: int64
+      additionalProperties: false
+    TableColumn:
+      description: A declared column of an Iceberg table.
+      type: object
+      required:
+        - name
+        - type
+        - path
+      properties:
+        name:
+          type: string
+        type:
+          type: string
+        path:
+          description: "The location of the field in the JSON value, as a JSON Pointer."
+          type: string
+      additionalProperties: false
+    TableErasure:
+      description: The result of an erasure request for an Iceberg table.
+      type: object
+      required:
+        - has_table
+      properties:
+        has_table:
+          description: "False if there is no table, and therefore nothing to erase."
+          type: boolean
+      additionalProperties: false
+    TableList:
+      description: One page of Iceberg tables.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaTableList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Table"
+      additionalProperties: false
+    Topic:
+      description: A topic.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - topic_id
+        - is_internal
+        - replication_factor
+        - partitions_count
+        - partitions
+        - configs
+        - partition_reassignments
+      properties:
+        kind:
+          const: KafkaTopic
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        topic_id:
+          description: A topic that is deleted and created again gets a new id.
+          type: string
+          format: uuid
+        is_internal:
+          description: "Whether the name is that of one of Kafka's internal topics, to which clients do not write."
+          type: boolean
+        replication_factor:
+          description: "The value given when the topic was created, or 1. It has no effect, because the underlying stores replicate all data."
+          type: integer
+        partitions_count:
+          type: integer
+          minimum: 1
+        partitions:
+          $ref: "#/components/schemas/Related"
+        configs:
+          $ref: "#/components/schemas/Related"
+        partition_reassignments:
+          $ref: "#/components/schemas/Related"
+        authorized_operations:
+          description: Present only with `include_authorized_operations=true`.
+          type: array
+          items:
+            type: string
+      additionalProperties: false
+    TopicChange:
+      description: Adds partitions to a topic.
+      type: object
+      required:
+        - partitions_count
+      properties:
+        partitions_count:
+          description: "The new number of partitions. It must be higher than the current number, and at most 1,000."
+          type: integer
+          format: int32
+        validate_only:
+          description: "If true, the request is validated, but no partition is added."
+          type:
+            - boolean
+            - "null"
+        allow:
+          description: "The risks that the caller accepts. If this list is present, even if it is empty, adding partitions to a topic with records fails with CONSENT_NEEDED unless the list contains `more_partitions`. Without the list, no confirmation is required."
+          type:
+            - array
+            - "null"
+          items:
+            $ref: "#/components/schemas/Consent"
+          maxItems: 4
+      additionalProperties: false
+    TopicConfig:
+      description: One config of a topic.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - name
+        - value
+        - is_default
+        - is_read_only
+        - is_sensitive
+        - source
+        - has_effect
+        - synonyms
+      properties:
+        kind:
+          const: KafkaTopicConfig
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        topic_name:
+          type: string
+        name:
+          type: string
+        value:
+          description: The current value.
+          type: string
+        is_default:
+          type: boolean
+        is_read_only:
+          type: boolean
+          const: false
+        is_sensitive:
+          type: boolean
+          const: false
+        source:
+          $ref: "#/components/schemas/ConfigSource"
+        has_effect:
+          description: "Whether the config has an effect in Tidemark. Configs that concern a broker's files or replicas have none, and are only stored and returned."
+          type: boolean
+        synonyms:
+          description: All sources of a value for this config. The first one applies.
+          type: array
+          items:
+            description: The value from one source.
+            type: object
+            required:
+              - name
+              - value
+              - source
+            properties:
+              name:
+                type: string
+              value:
+                type: string
+              source:
+                $ref: "#/components/schemas/ConfigSource"
+            additionalProperties: false
+          minItems: 1
+      additionalProperties: false
+    TopicConfigList:
+      description: All configs of a topic.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaTopicConfigList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/TopicConfig"
+      additionalProperties: false
+    TopicList:
+      description: One page of topics.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaTopicList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Topic"
+      additionalProperties: false
+    Transaction:
+      description: The state of a transactional id.
+      type: object
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - transactional_id
+        - state
+        - producer_id
+        - producer_epoch
+        - transaction_timeout_ms
+        - start_timestamp
+        - partitions
+      properties:
+        kind:
+          const: KafkaTransaction
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id:
+          type: string
+        transactional_id:
+          type: string
+        state:
+          $ref: "#/components/schemas/TransactionState"
+        producer_id:
+          type: integer
+          format: int64
+          minimum: 0
+        producer_epoch:
+          type: integer
+          minimum: 0
+          maximum: 32767
+        transaction_timeout_ms:
+          type: integer
+          minimum: 1
+          maximum: 900000
+        start_timestamp:
+          description: "The start time of the open transaction, or null if none is open."
+          type:
+            - integer
+            - "null"
+          format: int64
+        partitions:
+          description: The partitions of the open transaction.
+          type: array
+          items:
+            description: A partition of a topic.
+            type: object
+            required:
+              - topic_name
+              - partition_id
+            properties:
+              topic_name:
+                type: string
               partition_id:
                 $ref: "#/components/schemas/PartitionId"
             additionalProperties: false
       additionalProperties: false
-    TransactionList:
+    TransactionEnd:
+      description: Commits or aborts a transaction.
       type: object
-      required: [kind, metadata, data]
+      required:
+        - producer_id
+        - producer_epoch
+        - committed
       properties:
-        kind: {const: KafkaTransactionList}
+        producer_id:
+          type: integer
+          format: int64
+          minimum: 0
+        producer_epoch:
+          type: integer
+          minimum: 0
+          maximum: 32767
+        committed:
+          description: "True to commit, false to abort."
+          type: boolean
+      additionalProperties: false
+    TransactionList:
+      description: One page of transactional ids.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: KafkaTransactionList
         metadata:
           $ref: "#/components/schemas/ListMetadata"
         data:
           type: array
           items:
             $ref: "#/components/schemas/Transaction"
+      additionalProperties: false
+    UserList:
+      description: All users.
+      type: object
+      required:
+        - kind
+        - metadata
+        - data
+      properties:
+        kind:
+          const: UserList
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            description: One user.
+            type: object
+            required:
+              - user_name
+            properties:
+              user_name:
+                type: string
+            additionalProperties: false
       additionalProperties: false

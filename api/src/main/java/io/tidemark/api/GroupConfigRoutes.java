@@ -6,11 +6,13 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.GroupConfigJson;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.group.GroupConfig;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.wire.GroupConfigChanges;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,8 +40,8 @@ final class GroupConfigRoutes {
 
     private ApiReply alter(ApiRequest request) {
         GroupId group = group(request);
-        TopicRequestJson.Alteration alteration = TopicRequestJson.readGroupChanges(request.text());
-        List<TopicConfigChange> changes = alteration.changes();
+        GroupConfigChanges alteration = RequestBinder.read(request.text(), GroupConfigChanges.class);
+        List<TopicConfigChange> changes = TopicRequestJson.changes(alteration.data());
         GroupConfig.deadLetterTopicIn(changes)
                 .ifPresent(
                         topic -> request.permissions().require(AclOperation.WRITE, ResourceType.TOPIC, topic.value()));

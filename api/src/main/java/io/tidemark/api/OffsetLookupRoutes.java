@@ -91,7 +91,7 @@ final class OffsetLookupRoutes {
             var _ = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
         }
         request.invocation().addErrors(answers);
-        return ApiReply.json(200, body.toJson(answers));
+        return ApiReply.json(200, body.results(answers));
     }
 
     /**

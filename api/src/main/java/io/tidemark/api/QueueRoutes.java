@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.delivery.QueueFunctionJson;
 import io.tidemark.api.delivery.QueueFunctionJson.Sight;
 import io.tidemark.api.delivery.SubscriptionJson;
@@ -13,6 +12,7 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.json.QueueJson;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.SeekRequest;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.QueueAdmin;
@@ -26,6 +26,10 @@ import io.tidemark.queue.group.GroupId;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.Move;
+import io.tidemark.wire.NewQueueFunction;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.QueueFunctionData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -99,9 +103,7 @@ final class QueueRoutes {
                 unlisted.merge(name.group().value(), 1, Integer::sum);
             }
         }
-        ObjectNode page = resources.list(names, rest.hasNext());
-        unlisted.forEach(page.putObject("unlisted_queues")::put);
-        return ApiReply.json(200, page);
+        return ApiReply.json(200, resources.list(names, rest.hasNext(), unlisted));
     }
 
     private ApiReply get(ApiRequest request) {
@@ -115,12 +117,12 @@ final class QueueRoutes {
             request.invocation()
                     .setQueueLag(new FunctionInvocation.QueueLag(QueueJson.text(status.name()), offsets, seconds));
         }
-        return ApiReply.json(200, json(request, status, ages));
+        return ApiReply.json(200, queue(request, status, ages, List.of()));
     }
 
     private ApiReply put(ApiRequest request) {
         QueueName name = name(request);
-        QueueJson.NewQueue wanted = QueueJson.readPut(request.text());
+        QueueJson.Creation wanted = QueueJson.readPut(request.text());
         List<TopicConfigChange> defaults = missingConfigs(name.group(), wanted, request.permissions());
         request.describeChange(TopicConfigRoutes.logged(defaults));
         QueueAdmin.Created created = HttpErrorConverter.valueOf(queues.createSeparate(
@@ -136,7 +138,7 @@ final class QueueRoutes {
     }
 
     /** Returns the wanted configs that the group lacks. Whoever names the dead-letter topic must be able to write to it. */
-    private List<TopicConfigChange> missingConfigs(GroupId group, QueueJson.NewQueue wanted, PermissionChecker rights) {
+    private List<TopicConfigChange> missingConfigs(GroupId group, QueueJson.Creation wanted, PermissionChecker rights) {
         List<TopicConfigChange> all =
                 new ArrayList<>(wanted.hasDeadLetters() ? QueueAdmin.deadLetterDefaults(group) : List.of());
         wanted.retryBackoff().map(QueueAdmin::retryBackoff).ifPresent(all::add);
@@ -171,7 +173,8 @@ final class QueueRoutes {
                         : queues.seek(name, seek.partition(), seek.offset()));
         QueueStatus status = HttpErrorConverter.valueOf(moved);
         functions.restart(name);
-        return ApiReply.json(200, seek.report().addTo(json(request, status, queues.ages(status))));
+        List<Move> moves = seek.report().moves(name.topic().value());
+        return ApiReply.json(200, queue(request, status, queues.ages(status), moves));
     }
 
     private ApiReply delete(ApiRequest request) {
@@ -180,16 +183,14 @@ final class QueueRoutes {
     }
 
     private ApiReply putFunction(ApiRequest request) {
-        QueueFunction.Settings settings = QueueFunctionJson.readPut(request.text());
+        NewQueueFunction wanted = RequestBinder.read(request.text(), NewQueueFunction.class);
+        QueueFunction.Settings settings = QueueFunctionJson.settings(wanted);
         service.delivery().refusal().apply(settings.function()).ifPresent(refusal -> {
             throw HttpErrorException.badRequest(refusal);
         });
         request.describeChange(Change.of("target", QueueFunctionJson.logged(settings)));
-        boolean isNew = HttpErrorConverter.valueOf(functions.put(
-                name(request),
-                settings,
-                service.delivery().maxPartitions(),
-                SubscriptionJson.startsPaused(request.text())));
+        boolean isNew = HttpErrorConverter.valueOf(
+                functions.put(name(request), settings, service.delivery().maxPartitions(), wanted.startPaused()));
         return reply(isNew ? 201 : 200, request, HttpErrorConverter.valueOf(queues.describe(name(request))));
     }
 
@@ -222,24 +223,20 @@ final class QueueRoutes {
     }
 
     private ApiReply reply(int status, ApiRequest request, QueueStatus queue) {
-        return ApiReply.json(status, json(request, queue, queues.ages(queue)));
+        return ApiReply.json(status, queue(request, queue, queues.ages(queue), List.of()));
     }
 
-    private ObjectNode json(ApiRequest request, QueueStatus queue, QueueAges ages) {
+    private QueueData queue(ApiRequest request, QueueStatus queue, QueueAges ages, List<Move> moves) {
         Optional<Long> deadLetters = queue.deadLetterTopic()
                 .filter(topic -> request.permissions().maySeeTopic(topic.value()))
                 .flatMap(topic -> queues.countLetters(queue.name(), topic));
-        ObjectNode json = resources.queue(queue, ages, deadLetters);
-        json.set(
-                "function",
-                HttpErrorConverter.valueOf(functions.find(queue.name()))
-                        .map(function -> QueueFunctionJson.write(
-                                function,
-                                functions.redriveLag(function),
-                                sight(request),
-                                service.clock().millis()))
-                        .orElse(null));
-        return json;
+        Optional<QueueFunctionData> function = HttpErrorConverter.valueOf(functions.find(queue.name()))
+                .map(found -> QueueFunctionJson.write(
+                        found,
+                        functions.redriveLag(found),
+                        sight(request),
+                        service.clock().millis()));
+        return resources.queue(queue, ages, deadLetters, function, moves);
     }
 
     private static Sight sight(ApiRequest request) {

@@ -6,7 +6,6 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.TableJson;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
@@ -16,6 +15,7 @@ import io.tidemark.table.TableStatus;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.wire.TableErasure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +86,7 @@ final class TableRoutes {
                     throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
                             KafkaError.POLICY_VIOLATION, "The table keeps the rows of the key for now. " + reason)));
                 });
-        return ApiReply.json(200, StrictJsonMapper.object().put("has_table", table.isPresent()));
+        return ApiReply.json(200, new TableErasure(table.isPresent()));
     }
 
     /** If the topic does not exist either, throws that error. */

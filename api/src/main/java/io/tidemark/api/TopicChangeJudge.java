@@ -4,8 +4,8 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.ConfigWords;
-import io.tidemark.api.json.Consent;
-import io.tidemark.api.json.Consent.Need;
+import io.tidemark.api.json.Consents;
+import io.tidemark.api.json.Consents.Need;
 import io.tidemark.common.ErrorName;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
@@ -15,11 +15,11 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
+import io.tidemark.wire.Consent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * @param topic as the change has read it. If another request changes it first, the change is judged again.
  * @param allowed the request's list {@code allow}
  */
-record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, Set<Consent> allowed) {
+record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<Consent> allowed) {
     void checkConfigs(TopicConfig after) {
         List<Need> open = new ArrayList<>();
         boolean deletesRows = false;
@@ -46,7 +46,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         }
         // A table keeps its rows when its topic has become empty.
         if (!open.isEmpty() && (deletesRows || hasRecords())) {
-            throw Consent.refusal(open);
+            throw Consents.refusal(open);
         }
     }
 
@@ -62,7 +62,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
                             + " topic with more partitions.",
                     Map.of("error_name", ErrorName.COMPACTED_TOPIC_HAS_RECORDS.name()));
         }
-        throw Consent.refusal(List.of(new Need(
+        throw Consents.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
                 "partitions " + topic.partitionCount() + " -> " + count + " cannot be undone, and moves the keys: a"
                         + " reader that is behind can get the newer records of a key before its older ones.")));

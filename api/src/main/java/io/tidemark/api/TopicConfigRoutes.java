@@ -9,11 +9,14 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.wire.ConfigValue;
+import io.tidemark.wire.TopicConfigChanges;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -54,7 +57,8 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply update(ApiRequest request) {
-        return change(request, List.of(TopicRequestJson.readValue(request.variable(NAME), request.text())));
+        String value = RequestBinder.read(request.text(), ConfigValue.class).value();
+        return change(request, List.of(TopicConfigChange.set(request.variable(NAME), value)));
     }
 
     private ApiReply reset(ApiRequest request) {
@@ -62,12 +66,12 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply alter(ApiRequest request) {
-        TopicRequestJson.Alteration alteration = TopicRequestJson.readTopicChanges(request.text());
-        List<TopicConfigChange> changes = alteration.changes();
+        TopicConfigChanges alteration = RequestBinder.read(request.text(), TopicConfigChanges.class);
+        List<TopicConfigChange> changes = TopicRequestJson.changes(alteration.data());
         Function<Topic, ResultOrError<List<TopicConfigChange>>> judged =
                 topic -> topic.config().altered(changes).map(after -> {
                     alteration
-                            .allowed()
+                            .allow()
                             .ifPresent(allowed -> new TopicChangeJudge(
                                             service.operations().tableAdmin(),
                                             service.log().partitions(),

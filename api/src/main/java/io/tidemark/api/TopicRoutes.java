@@ -1,6 +1,6 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.admin.TopicListPage;
 import io.tidemark.api.http.ApiReply;
@@ -8,12 +8,12 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
-import io.tidemark.api.json.Consent;
 import io.tidemark.api.json.DeleteRecordsJson;
 import io.tidemark.api.json.ErasureJson;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.common.Bytes;
@@ -24,10 +24,15 @@ import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.wire.BackupErasure;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.Copies;
+import io.tidemark.wire.NewTopicData;
+import io.tidemark.wire.PartitionErasure;
+import io.tidemark.wire.TopicChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -84,13 +89,7 @@ final class TopicRoutes {
                 topic -> request.permissions().maySeeTopic(topic.name().value()),
                 // A token is a place in the order of topics, which treats '.' as '_'.
                 topic -> topic.name().value().replace('.', '_'));
-        ObjectNode json = resources.topics(page.entries(), page.next());
-        if (includesOperations(request)) {
-            json.path("data")
-                    .forEach(
-                            topic -> TopicReplyJson.putAuthorizedOperations((ObjectNode) topic, request.permissions()));
-        }
-        return ApiReply.json(200, json);
+        return ApiReply.json(200, resources.topics(page.entries(), page.next(), operationsWantedBy(request)));
     }
 
     private VisiblePage<Topic> page(Optional<String> token) {
@@ -98,48 +97,44 @@ final class TopicRoutes {
         return new VisiblePage<>(page.topics(), page.next());
     }
 
-    private static boolean includesOperations(ApiRequest request) {
-        return request.query().flag("include_authorized_operations");
+    /** Returns the caller's permissions if the request asks for the authorized operations. */
+    private static Optional<PermissionChecker> operationsWantedBy(ApiRequest request) {
+        return request.query().flag("include_authorized_operations")
+                ? Optional.of(request.permissions())
+                : Optional.empty();
     }
 
     private ApiReply createTopic(ApiRequest request) {
-        TopicRequestJson.Creation creation = TopicRequestJson.readCreation(request.text());
+        NewTopicData creation = RequestBinder.read(request.text(), NewTopicData.class);
+        NewTopic topic = TopicRequestJson.topic(creation);
         if (!request.permissions().allowsOnCluster(AclOperation.CREATE)) {
-            request.permissions()
-                    .require(
-                            AclOperation.CREATE,
-                            ResourceType.TOPIC,
-                            creation.topic().name());
+            request.permissions().require(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
         }
         TopicAdmin topics = service.log().topics();
         if (creation.validateOnly()) {
             request.changesNothing();
-            return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(creation.topic()))));
+            return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(topic))));
         }
-        request.describeChange(Change.of("topic", creation.topic().name())
-                .withOptional("partitions", creation.topic().partitionCount())
-                .withPairs("configs", creation.topic().configs().entrySet(), Map.Entry::getKey, Map.Entry::getValue));
-        return ApiReply.json(CREATED, resources.topic(HttpErrorConverter.valueOf(topics.create(creation.topic()))));
+        request.describeChange(Change.of("topic", topic.name())
+                .withOptional("partitions", topic.partitionCount())
+                .withPairs("configs", topic.configs().entrySet(), Map.Entry::getKey, Map.Entry::getValue));
+        return ApiReply.json(CREATED, resources.topic(HttpErrorConverter.valueOf(topics.create(topic))));
     }
 
     private ApiReply getTopic(ApiRequest request) {
-        ObjectNode json = resources.topic(service.topic(request));
-        if (includesOperations(request)) {
-            TopicReplyJson.putAuthorizedOperations(json, request.permissions());
-        }
-        return ApiReply.json(200, json);
+        return ApiReply.json(200, resources.topic(service.topic(request), operationsWantedBy(request)));
     }
 
     private ApiReply updateTopic(ApiRequest request) {
-        TopicRequestJson.Growth growth = TopicRequestJson.readGrowth(request.text());
-        int count = growth.partitionCount();
+        TopicChange growth = RequestBinder.read(request.text(), TopicChange.class);
+        int count = growth.partitionsCount();
         if (growth.validateOnly()) {
             request.changesNothing();
         } else {
             request.describeChange(Change.of("partitions", count));
         }
         // A request without the list needs no confirmation. The judge still refuses what no confirmation can allow.
-        Set<Consent> allowed = growth.allowed().orElse(Set.of(Consent.MORE_PARTITIONS));
+        List<Consent> allowed = growth.allow().orElse(List.of(Consent.MORE_PARTITIONS));
         Consumer<Topic> judge = before -> new TopicChangeJudge(
                         service.operations().tableAdmin(), service.log().partitions(), before, allowed)
                 .checkPartitions(count);
@@ -200,18 +195,18 @@ final class TopicRoutes {
         var live = service.log().topics().all().stream().map(Topic::name).toList();
         List<TopicName> withRows = service.operations().tables().topicsWithRows(live);
         Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
-        ObjectNode json = StrictJsonMapper.object();
-        withRows.stream()
+        List<String> withTable = withRows.stream()
                 .map(TopicName::value)
                 .filter(isVisible.or(topic.value()::equals))
-                .forEach(json.putArray("topics_with_table")::add);
-        live.stream().map(TopicName::value).filter(isVisible).forEach(json.putArray("dead_letter_topics")::add);
+                .toList();
+        List<String> deadLetterTopics =
+                live.stream().map(TopicName::value).filter(isVisible).toList();
         long hidden = Stream.concat(live.stream(), withRows.stream())
                 .map(TopicName::value)
                 .distinct()
                 .filter(hasLetters.and(isVisible.negate()))
                 .count();
-        return ApiReply.json(200, json.put("hidden_dead_letter_topics", hidden));
+        return ApiReply.json(200, new Copies(withTable, deadLetterTopics, Math.toIntExact(hidden)));
     }
 
     /** The log of changes gets the offset, and never the key. */
@@ -231,7 +226,7 @@ final class TopicRoutes {
         request.describeChange(Change.of("backups", true));
         Topic topic = service.topic(request);
         service.log().erasures().eraseFromBackups(topic, key, service.highWatermarksOf(topic));
-        return ApiReply.json(200, StrictJsonMapper.object().put("backups", true));
+        return ApiReply.json(200, new BackupErasure(/* backups= */ true));
     }
 
     private ApiReply eraseFromPartition(ApiRequest request, int partition, Bytes key) {
@@ -244,8 +239,7 @@ final class TopicRoutes {
                         key,
                         request.invocation().deadline()));
         request.describeChange(change.with("offset", offset));
-        return ApiReply.json(
-                200, StrictJsonMapper.object().put("partition_id", partition).put("offset", offset));
+        return ApiReply.json(200, new PartitionErasure(partition, offset));
     }
 
     private ApiReply deleteRecords(ApiRequest request) {
@@ -257,7 +251,7 @@ final class TopicRoutes {
                         .boxed()
                         .flatMap(i -> deleted(deletion.partitions().get(i).partition(), answers.get(i)).stream())
                         .toList());
-        return ApiReply.json(200, DeleteRecordsJson.toJson(deletion, answers));
+        return ApiReply.json(200, DeleteRecordsJson.results(deletion, answers));
     }
 
     private static Optional<Change> deleted(int partition, ResultOrError<Long> answer) {

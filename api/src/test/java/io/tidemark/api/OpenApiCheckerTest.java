@@ -8,8 +8,14 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RequiredPermission;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.api.search.EventFilter;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.api.suite.OpenApiChecker.Operation;
+import io.tidemark.queue.Acknowledgements;
+import io.tidemark.queue.QueueService;
+import io.tidemark.queue.function.QueueFunctionService;
+import io.tidemark.queue.group.GroupConfigKey;
+import io.tidemark.wire.Consent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -125,7 +131,33 @@ class OpenApiCheckerTest {
                 .isEqualTo(HttpLimits.MAX_PARTITIONS);
         assertThat(schema("Deletion").at("/properties/partitions/maxItems").intValue())
                 .isEqualTo(HttpLimits.MAX_PARTITIONS);
-        assertThat(schema("ConfigChangeList").at("/maxItems").intValue()).isEqualTo(HttpLimits.MAX_CONFIGS);
+    }
+
+    /** The module wire does not depend on storage, so its records repeat these limits. */
+    @Test
+    void requestRecordsHaveTheSameLimitsAsTheServices() {
+        assertLimit("NewQueue", "retry_backoff_ms/maximum", GroupConfigKey.Limits.RETRY_BACKOFF.max());
+        assertThat(schema("NewQueueFunctionConcurrency").path("maximum").asInt())
+                .isEqualTo(QueueFunctionService.MAX_CONCURRENCY);
+        assertThat(schema("NewQueueFunctionBatchSize").path("maximum").asInt()).isEqualTo(QueueService.MAX_RECORDS);
+        assertLimit("SubscriptionSettings", "filters/maxItems", EventFilter.MAX_PATTERNS);
+        assertLimit("Acknowledgement", "offsets/maxItems", QueueService.MAX_RECORDS);
+        assertLimit("DeliveryQuery", "limit/maximum", QueueService.MAX_RECORDS);
+        assertLimit("DeliveryQuery", "max_wait_ms/maximum", HttpLimits.MAX_WAIT.toMillis());
+        for (String request : List.of("DeliveryQuery", "AcknowledgementBatch")) {
+            assertLimit(request, "acknowledgements/maxItems", Acknowledgements.MAX_ACKNOWLEDGEMENTS);
+            assertLimit(request, "lock_ms/minimum", Acknowledgements.MIN_LOCK_TIME.toMillis());
+            assertLimit(request, "lock_ms/maximum", Acknowledgements.MAX_LOCK_TIME.toMillis());
+        }
+        for (String request : List.of("SubscriptionSeek", "OffsetReset", "TopicChange", "ConfigChanges")) {
+            assertLimit(request, "allow/maxItems", Consent.values().length);
+        }
+    }
+
+    private void assertLimit(String request, String keyword, long limit) {
+        assertThat(schema(request).at("/properties/" + keyword).asLong())
+                .as("%s %s", request, keyword)
+                .isEqualTo(limit);
     }
 
     @Test

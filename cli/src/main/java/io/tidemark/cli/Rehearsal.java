@@ -17,10 +17,12 @@ import java.util.List;
  * script puts the classes that this loads into a class data archive, with which each later start is faster.
  */
 public final class Rehearsal {
-    /** It passes for a list of clusters, of topics, and of records. */
-    private static final String ANSWER = """
-        {"kind": "KafkaRecordPage",
-         "data": [{"cluster_id": "c", "topic_name": "t", "offset": 0, "value": {"type": "STRING", "data": "{}"}}]}""";
+    /** It passes for a list of clusters, of topics, of partitions and of configs. */
+    private static final String LIST = """
+            {"metadata": {}, "data": [{"cluster_id": "c", "topic_name": "t", "metadata": {}, "source": "DEFAULT_CONFIG"}]}""";
+
+    private static final String PAGE = """
+            {"kind": "KafkaRecordPage", "data": [{"offset": 0, "value": {"type": "STRING", "data": "{}"}}]}""";
 
     private Rehearsal() {}
 
@@ -51,7 +53,8 @@ public final class Rehearsal {
     }
 
     private static void answer(HttpExchange exchange) throws IOException {
-        byte[] body = ANSWER.getBytes(StandardCharsets.UTF_8);
+        boolean isRead = exchange.getRequestURI().getPath().contains("/records");
+        byte[] body = (isRead ? PAGE : LIST).getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(200, body.length);
         try (OutputStream out = exchange.getResponseBody()) {
             out.write(body);

@@ -101,7 +101,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     String start(boolean isNew, Clock clock) {
         String start = fields.required("start", fields.text("start"));
         Optional<Long> month = start.matches("\\d{4}-\\d{2}") ? TimestampParser.parse(start + "-01") : Optional.empty();
-        long startMs = fields.required("start", month.or(() -> TimestampParser.start(fields)));
+        long startMs = month.orElseGet(() -> TimestampParser.start(start));
         if (isNew) {
             HttpErrorConverter.valueOf(SubscriptionCreator.checkStart(startMs, clock));
         }

@@ -8,8 +8,10 @@ import io.tidemark.api.delivery.QueueFunctionJson;
 import io.tidemark.api.delivery.SubscriptionJson;
 import io.tidemark.api.delivery.UrlSecrets;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.NewQueueFunction;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +86,7 @@ record ReaderPlanner(
     private void addQueueFunction(Entry entry, JsonNode current) {
         ObjectNode body = entry.over(current, Entry.FUNCTION_SETTINGS);
         if (!body.isEmpty() || entry.isPaused()) {
-            QueueFunctionJson.readPut(body.toString());
+            QueueFunctionJson.settings(RequestBinder.read(body, NewQueueFunction.class));
             put(
                     entry,
                     entry.path() + "/function",
@@ -98,7 +100,7 @@ record ReaderPlanner(
     private boolean put(Entry entry, String path, JsonNode current, ObjectNode body, Supplier<String> sideEffect) {
         boolean isNew = !current.has(FUNCTION);
         if (isNew && entry.isPaused()) {
-            body.put(SubscriptionJson.START_PAUSED, true);
+            body.put("start_paused", true);
         }
         String change = (body.has("start") ? "create, " : "") + differences(current, body);
         if (!change.isEmpty()) {

@@ -8,7 +8,7 @@ import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.json.Consent;
+import io.tidemark.api.json.Consents;
 import io.tidemark.common.ErrorName;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.DeadLetterNames;
@@ -38,7 +38,7 @@ final class TopicPlanner {
         if (!names.add(topic.name().replace('.', '_'))) {
             throw topic.refused("another declared name differs only in '.' and '_'. Rename one.");
         }
-        Consent.allowedIn(topic.fields()); // a wrong word is refused before it matters
+        Consents.allowedIn(topic.fields()); // a wrong word is refused before it matters
         Optional<Long> wanted = topic.fields().number("partitions", 1, NewTopic.MAX_PARTITIONS);
         Map<String, String> configs = new TreeMap<>();
         topic.map("configs").forEach((name, value) -> {

@@ -1,18 +1,21 @@
 package io.tidemark.api.delivery;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.SeekRequest;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
+import io.tidemark.wire.Move;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -56,15 +59,14 @@ public record SubscriptionRoutes(
     }
 
     private ApiReply reply(int status, ApiRequest request) {
-        return ApiReply.json(status, described(request));
+        return ApiReply.json(status, described(request, List.of()));
     }
 
-    private ObjectNode described(ApiRequest request) {
+    private SubscriptionData described(ApiRequest request, List<Move> moves) {
         SubscriptionStatus status = HttpErrorConverter.valueOf(describe(request));
-        ObjectNode json = json(request).subscription(status);
-        return status.subscription().paused()
-                ? json.put("is_calling", subscriptions.isCalling(status.subscription()))
-                : json;
+        Optional<Boolean> isCalling =
+                Optional.of(status.subscription()).filter(Subscription::paused).map(subscriptions::isCalling);
+        return json(request).subscription(status, isCalling, moves);
     }
 
     /** Only those who may choose the URL see all of it. */
@@ -77,15 +79,15 @@ public record SubscriptionRoutes(
     }
 
     private ApiReply put(ApiRequest request) {
-        var wanted = SubscriptionJson.readPut(request.topic(), request.variable(NAME), request.text());
+        SubscriptionSettings settings = RequestBinder.read(request.text(), SubscriptionSettings.class);
+        var wanted = SubscriptionJson.request(request.topic(), request.variable(NAME), settings);
         Optional<String> refusal = access.refusal().apply(wanted.function());
         if (refusal.isPresent()) {
             throw HttpErrorException.badRequest(refusal.get());
         }
         request.describeChange(Change.of("target", UrlSecrets.hostOf(wanted.function())));
         boolean exists = describe(request) instanceof ResultOrError.Success;
-        HttpErrorConverter.valueOf(
-                subscriptions.put(wanted, access.maxPartitions(), SubscriptionJson.startsPaused(request.text())));
+        HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions(), settings.startPaused()));
         return reply(exists ? 200 : CREATED, request);
     }
 
@@ -106,7 +108,8 @@ public record SubscriptionRoutes(
                 : subscriptions.seekToOffset(
                         request.topic(), request.variable(NAME), seek.partition(), seek.offset(), seek.isForwardOnly());
         HttpErrorConverter.valueOf(moved);
-        return ApiReply.json(200, seek.report().addTo(described(request)));
+        return ApiReply.json(
+                200, described(request, seek.report().moves(request.topic().value())));
     }
 
     private ApiReply pause(ApiRequest request) {

@@ -3,6 +3,7 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.WireJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,10 @@ public record ApiReply(int status, Map<String, String> headers, Bytes body, Opti
 
     public static ApiReply of(int status, String contentType, Bytes body) {
         return new ApiReply(status, Map.of(CONTENT_TYPE, contentType), body, Optional.empty());
+    }
+
+    public static ApiReply json(int status, Record body) {
+        return json(status, WireJson.tree(body));
     }
 
     public static ApiReply json(int status, JsonNode body) {

@@ -30,9 +30,6 @@ public final class HttpLimits {
     /** Maximum number of partitions in one request that looks up offsets or deletes records. */
     public static final int MAX_PARTITIONS = 1_000;
 
-    /** Maximum number of configs in one request that creates a topic or changes configs. */
-    public static final int MAX_CONFIGS = 100;
-
     public static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
     /**

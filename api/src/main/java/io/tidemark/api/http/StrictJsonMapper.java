@@ -17,6 +17,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.Streamed;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -100,6 +102,13 @@ public final class StrictJsonMapper {
             fields.write(json);
             json.writeEndObject();
         }));
+    }
+
+    /** Writes the fields of a record into the current object, so that its {@link Streamed} ones can follow. */
+    public static void writeFields(JsonGenerator json, Record fields) throws IOException {
+        for (Map.Entry<String, JsonNode> field : WireJson.tree(fields).properties()) {
+            json.writeObjectField(field.getKey(), field.getValue());
+        }
     }
 
     /** Returns a JSON value as text in UTF-8, without building a tree. */

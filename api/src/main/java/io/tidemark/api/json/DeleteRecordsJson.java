@@ -1,13 +1,10 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.Deletion;
+import io.tidemark.wire.DeletionResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,32 +17,27 @@ public final class DeleteRecordsJson {
     private DeleteRecordsJson() {}
 
     public static DeleteRecordsRequest read(TopicName topic, String text) {
-        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("partitions"));
-        body.required("partitions", body.value("partitions"));
         List<DeleteRecordsRequest.PartitionDeletion> entries = new ArrayList<>();
-        for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
-            JsonFieldReader fields = JsonFieldReader.of(
-                    "partitions[" + entries.size() + "]", node, List.of("partition_id", "before_offset"));
-            int partition = fields.required(
-                            "partition_id", fields.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE))
-                    .intValue();
-            long before =
-                    fields.required("before_offset", fields.number("before_offset", HIGH_WATERMARK, Long.MAX_VALUE));
-            entries.add(new DeleteRecordsRequest.PartitionDeletion(
-                    partition, before == HIGH_WATERMARK ? Optional.empty() : Optional.of(before)));
+        for (Deletion.Partition partition :
+                RequestBinder.read(text, Deletion.class).partitions()) {
+            Optional<Long> before = Optional.of(partition.beforeOffset()).filter(offset -> offset != HIGH_WATERMARK);
+            entries.add(new DeleteRecordsRequest.PartitionDeletion(partition.partitionId(), before));
         }
         return new DeleteRecordsRequest(topic, entries);
     }
 
-    public static ObjectNode toJson(DeleteRecordsRequest request, List<ResultOrError<Long>> answers) {
-        ObjectNode json = StrictJsonMapper.object();
-        ArrayNode data = json.putArray("data");
+    public static DeletionResults results(DeleteRecordsRequest request, List<ResultOrError<Long>> answers) {
+        List<DeletionResults.Result> results = new ArrayList<>();
         for (int i = 0; i < answers.size(); i++) {
-            ObjectNode deleted = data.addObject()
-                    .put("partition_id", request.partitions().get(i).partition());
-            deleted.put("low_watermark", answers.get(i).orElseGet(refusal -> NO_OFFSET));
-            ListOffsetsJson.putError(deleted, answers.get(i));
+            ResultOrError<Long> answer = answers.get(i);
+            PartitionError error = PartitionError.of(answer);
+            results.add(new DeletionResults.Result(
+                    request.partitions().get(i).partition(),
+                    answer.orElseGet(_ -> NO_OFFSET),
+                    error.name(),
+                    error.code(),
+                    error.message()));
         }
-        return json;
+        return new DeletionResults(results);
     }
 }

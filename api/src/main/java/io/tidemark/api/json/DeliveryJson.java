@@ -1,13 +1,14 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.common.Bytes;
 import io.tidemark.queue.Acknowledgement.Result;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.Received;
 import io.tidemark.queue.ReceivedRecord;
-import java.io.IOException;
+import io.tidemark.wire.AcknowledgementResult;
+import io.tidemark.wire.AcknowledgementResults;
+import io.tidemark.wire.DeliveryList;
 import java.util.List;
 
 /**
@@ -20,16 +21,14 @@ public final class DeliveryJson {
     private DeliveryJson() {}
 
     public static Bytes received(QueueName queue, Received received, RangePageJson records) {
+        DeliveryList fields = new DeliveryList(
+                results(received.results()),
+                Math.toIntExact(received.retryAfter().toMillis()),
+                received.isFull(),
+                received.isBackoffUnset(),
+                /* data= */ List.of());
         return StrictJsonMapper.writeObject(json -> {
-            json.writeStringField("kind", "KafkaDeliveryList");
-            writeResults(json, received.results());
-            json.writeNumberField("retry_after_ms", received.retryAfter().toMillis());
-            if (received.isFull()) {
-                json.writeBooleanField("full", true);
-            }
-            if (received.isBackoffUnset()) {
-                json.writeBooleanField("retry_backoff_unset", true);
-            }
+            StrictJsonMapper.writeFields(json, fields);
             json.writeArrayFieldStart("data");
             for (ReceivedRecord each : received.records()) {
                 json.writeStartObject();
@@ -42,18 +41,17 @@ public final class DeliveryJson {
         });
     }
 
-    public static Bytes acknowledged(List<Result> results) {
-        return StrictJsonMapper.writeObject(json -> {
-            json.writeStringField("kind", "KafkaAcknowledgementResults");
-            writeResults(json, results);
-        });
+    public static AcknowledgementResults acknowledged(List<Result> results) {
+        return new AcknowledgementResults(results(results));
     }
 
-    private static void writeResults(JsonGenerator json, List<Result> results) throws IOException {
-        json.writeArrayFieldStart("results");
-        for (Result result : results) {
-            json.writeString(result.name());
-        }
-        json.writeEndArray();
+    private static List<AcknowledgementResult> results(List<Result> results) {
+        return results.stream()
+                .map(result -> switch (result) {
+                    case APPLIED -> AcknowledgementResult.APPLIED;
+                    case FINISHED -> AcknowledgementResult.FINISHED;
+                    case LOCK_LOST -> AcknowledgementResult.LOCK_LOST;
+                })
+                .toList();
     }
 }

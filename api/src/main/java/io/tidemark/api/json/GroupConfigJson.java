@@ -1,10 +1,8 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.queue.group.Group;
 import io.tidemark.queue.group.GroupConfig;
-import io.tidemark.queue.group.GroupConfigKey;
+import io.tidemark.wire.GroupConfigList;
 
 /** Writes the configs of a group. */
 public final class GroupConfigJson {
@@ -14,22 +12,14 @@ public final class GroupConfigJson {
         this.clusterId = clusterId;
     }
 
-    public ObjectNode configs(Group group) {
+    public GroupConfigList configs(Group group) {
         GroupConfig config = group.config();
-        return RestResourcePathAndName.cluster(clusterId)
-                .child("groups", "group", group.id().value())
-                .list(
-                        "configs",
-                        "KafkaGroupConfigList",
-                        config.described().stream()
-                                .map(key -> config(config, key))
-                                .toList());
-    }
-
-    private static ObjectNode config(GroupConfig config, GroupConfigKey key) {
-        return StrictJsonMapper.object()
-                .put("name", key.configName())
-                .put("value", config.value(key))
-                .put("is_default", !config.isSet(key));
+        return new GroupConfigList(
+                RestResourcePathAndName.cluster(clusterId)
+                        .child("groups", "group", group.id().value())
+                        .list("configs"),
+                config.described().stream()
+                        .map(key -> new GroupConfigList.Config(key.configName(), config.value(key), !config.isSet(key)))
+                        .toList());
     }
 }

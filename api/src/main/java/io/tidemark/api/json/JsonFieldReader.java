@@ -97,12 +97,26 @@ public final class JsonFieldReader {
     }
 
     public <T> Optional<T> choice(String name, Map<String, T> choices) {
-        return text(name)
-                .map(value -> Words.find(choices, value)
-                        .orElseThrow(() -> invalid(
-                                name,
-                                "is \"" + ErrorTextShortener.text(value) + "\", but must be one of "
-                                        + String.join(", ", new TreeMap<>(choices).keySet()))));
+        return text(name).map(word -> choice(where, name, word, choices));
+    }
+
+    /** Returns the meaning of a word that has been read from the field {@code name}, in any letter case. */
+    public static <T> T choice(String where, String name, String word, Map<String, T> choices) {
+        return Words.find(choices, word)
+                .orElseThrow(() -> invalid(
+                        where,
+                        name,
+                        "is \"" + ErrorTextShortener.text(word) + "\", but must be one of "
+                                + String.join(", ", new TreeMap<>(choices).keySet())));
+    }
+
+    /** Returns the meaning of one element of the list {@code name}. */
+    <T> T wordIn(String name, JsonNode element, Map<String, T> choices) {
+        T meaning = element.isTextual() ? choices.get(element.textValue()) : null;
+        if (meaning == null) {
+            throw invalid(name, "can only have " + String.join(", ", choices.keySet()));
+        }
+        return meaning;
     }
 
     /**
@@ -163,6 +177,10 @@ public final class JsonFieldReader {
     }
 
     public HttpErrorException invalid(String name, String reason) {
+        return invalid(where, name, reason);
+    }
+
+    static HttpErrorException invalid(String where, String name, String reason) {
         HttpErrorException error = HttpErrorException.at(where, name + " " + reason + ".");
         // The name alone does not identify a field of a nested object.
         return where.equals(StrictJsonMapper.BODY) ? error.withFields(Map.of("field", name, "reason", reason)) : error;

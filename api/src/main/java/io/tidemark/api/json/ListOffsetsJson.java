@@ -1,19 +1,17 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.HttpLimits;
+import static io.tidemark.api.json.RequestBinder.invalid;
+
 import io.tidemark.api.http.PermissionChecker;
-import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.common.KafkaError;
-import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.wire.Isolation;
+import io.tidemark.wire.OffsetsQuery;
+import io.tidemark.wire.OffsetsResults;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -50,41 +48,35 @@ public final class ListOffsetsJson {
 
     /** @param topicOfPath the only topic that the body may name, because an IAM policy sees only the path */
     public static ListOffsetsJson read(String text, Optional<String> topicOfPath, PermissionChecker permissions) {
-        JsonFieldReader body =
-                JsonFieldReader.ofBody(text, List.of("isolation_level", "include_timestamps", "partitions"));
-        body.required("partitions", body.value("partitions"));
+        OffsetsQuery query = RequestBinder.read(text, OffsetsQuery.class);
         List<ParsedOffsetQuery> entries = new ArrayList<>();
-        for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
-            JsonFieldReader fields = JsonFieldReader.of(
-                    "partitions[" + entries.size() + "]", node, List.of("topic_name", "partition_id", "timestamp"));
-            String topicName =
-                    fields.required("topic_name", fields.text("topic_name").or(() -> topicOfPath));
+        for (OffsetsQuery.Partition asked : query.partitions()) {
+            String topicName = asked.topicName()
+                    .or(() -> topicOfPath)
+                    .orElseThrow(() -> invalid("partitions", entries.size(), "topic_name", "is missing"));
             if (!topicOfPath.orElse(topicName).equals(topicName)) {
-                throw fields.invalid("topic_name", "is not the topic of the path: leave it out");
+                throw invalid("partitions", entries.size(), "topic_name", "is not the topic of the path: leave it out");
             }
-            int partition = fields.required(
-                            "partition_id", fields.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE))
-                    .intValue();
-            long timestamp = TimestampParser.requireMillis(
-                    fields.required("timestamp", fields.number("timestamp", Long.MIN_VALUE, Long.MAX_VALUE)));
+            long timestamp = TimestampParser.requireMillis(asked.timestamp());
             entries.add(new ParsedOffsetQuery(
                     topicName,
-                    partition,
+                    asked.partitionId(),
                     permissions
                             .check(AclOperation.DESCRIBE, ResourceType.TOPIC, topicName)
                             .then(TopicName::parse)
                             .map(topic -> new ListOffsetsRequest.OffsetQuery(
-                                    new TopicPartition(topic, partition), timestamp, Optional.empty()))));
+                                    new TopicPartition(topic, asked.partitionId()), timestamp, Optional.empty()))));
         }
-        return new ListOffsetsJson(
-                body.choice("isolation_level", ISOLATION_LEVELS).orElse(IsolationLevel.READ_UNCOMMITTED),
-                body.flag("include_timestamps").orElse(false),
-                entries);
+        IsolationLevel isolation = switch (query.isolationLevel().orElse(Isolation.READ_UNCOMMITTED)) {
+            case READ_UNCOMMITTED -> IsolationLevel.READ_UNCOMMITTED;
+            case READ_COMMITTED -> IsolationLevel.READ_COMMITTED;
+        };
+        return new ListOffsetsJson(isolation, query.includeTimestamps(), entries);
     }
 
     /**
      * Converts the body to a {@link ListOffsetsRequest}. Leaves out partitions with a forbidden or invalid topic name.
-     * {@link #toJson} later reports an error for each such partition.
+     * {@link #results} later reports an error for each such partition.
      */
     public ListOffsetsRequest toRequest() {
         List<ListOffsetsRequest.OffsetQuery> requests = new ArrayList<>();
@@ -97,25 +89,13 @@ public final class ListOffsetsJson {
      *
      * @param answers the results of the request from {@link #toRequest}, in the same order
      */
-    public ObjectNode toJson(List<ResultOrError<OffsetLookupResult>> answers) {
-        ObjectNode json = StrictJsonMapper.object();
-        ArrayNode data = json.putArray("data");
+    public OffsetsResults results(List<ResultOrError<OffsetLookupResult>> answers) {
+        List<OffsetsResults.Result> results = new ArrayList<>();
         Iterator<ResultOrError<OffsetLookupResult>> next = answers.iterator();
         for (ParsedOffsetQuery entry : entries) {
-            ObjectNode listed =
-                    data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
-            ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());
-            PartitionOffsetsJson.putOffset(listed, answer.orElseGet(refusal -> OffsetLookupResult.NO_MATCH));
-            putError(listed, answer);
+            results.add(PartitionOffsetsJson.result(
+                    entry.topicName(), entry.partition(), entry.request().then(_ -> next.next())));
         }
-        return json;
-    }
-
-    static void putError(ObjectNode json, ResultOrError<?> answer) {
-        Optional<KafkaErrorDetails> refusal =
-                answer instanceof ResultOrError.Failure<?> failure ? Optional.of(failure.details()) : Optional.empty();
-        KafkaError error = refusal.map(KafkaErrorDetails::error).orElse(KafkaError.NONE);
-        json.put("kafka_error", error.name()).put("kafka_error_code", error.code());
-        refusal.ifPresent(refused -> json.put("message", refused.message()));
+        return new OffsetsResults(results);
     }
 }

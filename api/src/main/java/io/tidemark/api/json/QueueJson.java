@@ -1,17 +1,23 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.queue.QueueAges;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
-import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.queue.group.GroupId;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.Metadata;
+import io.tidemark.wire.Move;
+import io.tidemark.wire.NewQueue;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.QueueFunctionData;
+import io.tidemark.wire.QueueList;
+import io.tidemark.wire.QueueNameData;
+import io.tidemark.wire.QueuePartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -20,51 +26,58 @@ public final class QueueJson {
     private final String clusterId;
 
     /** @param start epoch milliseconds, or a special timestamp of ListOffsets; empty for the group's config */
-    public record NewQueue(Optional<Long> start, boolean hasDeadLetters, Optional<Duration> retryBackoff) {}
+    public record Creation(Optional<Long> start, boolean hasDeadLetters, Optional<Duration> retryBackoff) {}
 
     public QueueJson(String clusterId) {
         this.clusterId = clusterId;
     }
 
-    public static NewQueue readPut(String text) {
-        JsonFieldReader body = JsonFieldReader.ofBody(text, List.of("start", "dead_letters", "retry_backoff_ms"));
-        return new NewQueue(
-                TimestampParser.start(body),
-                body.flag("dead_letters").orElse(true),
-                body.number("retry_backoff_ms", 0, GroupConfigKey.Limits.RETRY_BACKOFF.max())
-                        .map(Duration::ofMillis));
+    public static Creation readPut(String text) {
+        NewQueue queue = RequestBinder.read(text, NewQueue.class);
+        return new Creation(
+                queue.start().map(TimestampParser::start),
+                queue.deadLetters().orElse(true),
+                queue.retryBackoffMs().map(Duration::ofMillis));
     }
 
     /** @param deadLetters the offsets in the dead-letter topic; empty if unknown */
-    public ObjectNode queue(QueueStatus status, QueueAges ages, Optional<Long> deadLetters) {
-        ObjectNode json = named(status.name(), "KafkaQueue")
-                .put("lag", status.lag())
-                .put("held", sum(status, QueueStatus.Partition::held))
-                .put(
-                        "dead_letter_topic",
-                        status.deadLetterTopic().map(TopicName::value).orElse(null))
-                .put("dead_letters", deadLetters.orElse(null))
-                .put("waiting", sum(status, QueueStatus.Partition::waiting))
-                .put("lag_seconds", ages.highest().map(Duration::toSeconds).orElse(null))
-                .put("retry_backoff_ms", status.retryBackoff().toMillis());
-        ArrayNode partitions = json.putArray("partitions");
-        status.partitions()
-                .forEach(each -> partitions
-                        .addObject()
-                        .put("partition_id", each.partition())
-                        .put("start_offset", each.startOffset())
-                        .put("lag", each.lag())
-                        .put("held", each.held())
-                        .put("dead", each.dead())
-                        .put("skipped", each.skipped())
-                        .put("waiting", each.waiting())
-                        .put(
-                                "lag_seconds",
-                                ages.partitions()
-                                        .get(each.partition())
-                                        .map(Duration::toSeconds)
-                                        .orElse(null)));
-        return json;
+    public QueueData queue(
+            QueueStatus status,
+            QueueAges ages,
+            Optional<Long> deadLetters,
+            Optional<QueueFunctionData> function,
+            List<Move> moves) {
+        QueueName name = status.name();
+        return new QueueData(
+                /* warning= */ Optional.empty(),
+                metadata(name),
+                clusterId,
+                name.topic().value(),
+                name.group().value(),
+                status.lag(),
+                sum(status, QueueStatus.Partition::held),
+                status.deadLetterTopic().map(TopicName::value).orElse(null),
+                deadLetters.orElse(null),
+                sum(status, QueueStatus.Partition::waiting),
+                ages.highest().map(Duration::toSeconds).orElse(null),
+                Math.toIntExact(status.retryBackoff().toMillis()),
+                status.partitions().stream()
+                        .map(each -> partition(each, ages.partitions().get(each.partition())))
+                        .toList(),
+                function.orElse(null),
+                moves);
+    }
+
+    private static QueuePartition partition(QueueStatus.Partition status, Optional<Duration> age) {
+        return new QueuePartition(
+                status.partition(),
+                status.startOffset(),
+                status.lag(),
+                status.held(),
+                status.dead(),
+                status.skipped(),
+                status.waiting(),
+                age.map(Duration::toSeconds).orElse(null));
     }
 
     private static long sum(QueueStatus status, ToLongFunction<QueueStatus.Partition> field) {
@@ -72,25 +85,22 @@ public final class QueueJson {
     }
 
     /** @param hasMore whether another page follows. Then {@code names} must not be empty. */
-    public ObjectNode list(List<QueueName> names, boolean hasMore) {
+    public QueueList list(List<QueueName> names, boolean hasMore, Map<String, Integer> unlisted) {
         Optional<String> next = hasMore ? Optional.of(text(names.getLast())) : Optional.empty();
-        return RestResourcePathAndName.cluster(clusterId)
-                .list(
-                        "queues",
-                        "KafkaQueueList",
-                        next,
-                        names.stream()
-                                .map(name -> named(name, "KafkaQueueName"))
-                                .toList());
+        List<QueueNameData> queues = names.stream()
+                .map(name -> new QueueNameData(
+                        metadata(name),
+                        clusterId,
+                        name.topic().value(),
+                        name.group().value()))
+                .toList();
+        return new QueueList(RestResourcePathAndName.cluster(clusterId).list("queues", next), queues, unlisted);
     }
 
-    private ObjectNode named(QueueName name, String kind) {
+    private Metadata metadata(QueueName name) {
         return RestResourcePathAndName.topic(clusterId, name.topic())
                 .child("queues", "queue", name.group().value())
-                .describe(kind)
-                .put("cluster_id", clusterId)
-                .put("topic_name", name.topic().value())
-                .put("group_id", name.group().value());
+                .metadata();
     }
 
     /** Names a queue in one word. The name of a topic has no slash. */

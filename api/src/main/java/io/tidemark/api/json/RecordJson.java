@@ -14,6 +14,9 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.wire.DeliveryQuery;
+import io.tidemark.wire.Format;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,11 +39,7 @@ public record RecordJson(
     static final RecordJson BASE64 = new RecordJson(
             Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY), Optional.empty(), false);
 
-    private static final Map<String, Optional<RecordDataFormat>> FORMATS = Map.of(
-            "auto", Optional.empty(),
-            "binary", Optional.of(RecordDataFormat.BINARY),
-            "json", Optional.of(RecordDataFormat.JSON),
-            "string", Optional.of(RecordDataFormat.STRING));
+    private static final Map<String, Format> FORMATS = WireJson.constantsByWord(Format.class);
 
     /** The most that the names, numbers and punctuation of a record need in a Lambda response. */
     private static final int RECORD_FRAME_BYTES = 288;
@@ -50,8 +49,8 @@ public record RecordJson(
     /** Reads the parameters {@code key_format}, {@code value_format} and {@code fields}. */
     public static RecordJson of(QueryParameters query) {
         return new RecordJson(
-                query.choice("key_format", FORMATS).orElse(Optional.empty()),
-                query.choice("value_format", FORMATS).orElse(Optional.empty()),
+                query.choice("key_format", FORMATS).flatMap(RecordJson::fixedFormat),
+                query.choice("value_format", FORMATS).flatMap(RecordJson::fixedFormat),
                 query.formText("fields").map(text -> selection(query, text)),
                 true);
     }
@@ -77,12 +76,21 @@ public record RecordJson(
     }
 
     /** Reads the fields {@code key_format} and {@code value_format}. */
-    static RecordJson of(JsonFieldReader body) {
+    static RecordJson of(DeliveryQuery query) {
         return new RecordJson(
-                body.choice("key_format", FORMATS).orElse(Optional.empty()),
-                body.choice("value_format", FORMATS).orElse(Optional.empty()),
+                query.keyFormat().flatMap(RecordJson::fixedFormat),
+                query.valueFormat().flatMap(RecordJson::fixedFormat),
                 Optional.empty(),
                 true);
+    }
+
+    private static Optional<RecordDataFormat> fixedFormat(Format format) {
+        return switch (format) {
+            case AUTO -> Optional.empty();
+            case BINARY -> Optional.of(RecordDataFormat.BINARY);
+            case JSON -> Optional.of(RecordDataFormat.JSON);
+            case STRING -> Optional.of(RecordDataFormat.STRING);
+        };
     }
 
     RecordJson withoutHeaderText() {

@@ -1,17 +1,22 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.ListMetadata;
+import io.tidemark.wire.Metadata;
+import io.tidemark.wire.Related;
+import io.tidemark.wire.WireJson;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -35,8 +40,8 @@ public record RestResourcePathAndName(String path, String name) {
         return cluster(clusterId).child("topics", "topic", topic.value());
     }
 
-    public static ObjectNode clusters(ObjectNode only) {
-        return listAt(CLUSTERS, "KafkaClusterList", Optional.empty(), List.of(only));
+    public static ListMetadata clusters() {
+        return new ListMetadata(CLUSTERS, null);
     }
 
     /** Returns a child resource, such as a topic of a cluster. Percent-encodes {@code id}. */
@@ -50,29 +55,19 @@ public record RestResourcePathAndName(String path, String name) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /**
-     * Returns the JSON object for this resource, with the fields {@code kind} and {@code metadata}. The caller must add
-     * all other fields.
-     */
-    public ObjectNode describe(String kind) {
-        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
-        json.putObject("metadata").put("self", path).put("resource_name", name);
-        return json;
+    /** Returns the field {@code metadata} of this resource. */
+    public Metadata metadata() {
+        return new Metadata(path, name);
     }
 
-    /** Adds a link to a collection of child resources, such as the partitions of a topic. */
-    public void putRelated(ObjectNode json, String collection) {
-        putRelated(json, collection, collection);
+    /** Returns a link to something below this resource. */
+    public Related related(String below) {
+        return new Related(path + "/" + below);
     }
 
-    /** Adds a link to something below this resource. */
-    public void putRelated(ObjectNode json, String field, String below) {
-        json.putObject(field).put("related", path + "/" + below);
-    }
-
-    /** Adds a link to this resource. */
-    public void putLink(ObjectNode json, String field) {
-        json.putObject(field).put("related", path);
+    /** Returns a link to this resource. */
+    public Related link() {
+        return new Related(path);
     }
 
     /** Returns the only resource of its kind below this one, such as the lag summary of a group. */
@@ -80,48 +75,43 @@ public record RestResourcePathAndName(String path, String name) {
         return new RestResourcePathAndName(path + "/" + kind, name + "/" + kind);
     }
 
-    /** Returns the JSON for a list of child resources that has only one page. */
-    public ObjectNode list(String collection, String kind, List<ObjectNode> members) {
-        return list(collection, kind, Optional.empty(), members);
+    /** Returns the links of a list of child resources that has only one page. */
+    public ListMetadata list(String collection) {
+        return list(collection, Optional.empty());
     }
 
     /**
-     * Returns the JSON for a list of child resources, such as the topics of a cluster.
+     * Returns the links of a list of child resources, such as the topics of a cluster.
      *
      * @param next the token of the next page; absent on the last page
      */
-    public ObjectNode list(String collection, String kind, Optional<String> next, List<ObjectNode> members) {
-        return listAt(path + "/" + collection, kind, next, members);
+    public ListMetadata list(String collection, Optional<String> next) {
+        String self = path + "/" + collection;
+        return new ListMetadata(
+                self, next.map(token -> self + "?page_token=" + encode(token)).orElse(null));
     }
 
     /**
-     * Works like {@link #list}, with as many members as fit into one response. Reads no more of them than needed.
+     * Returns as many members of a list as fit into one response. Reads no more of them than needed.
      *
-     * @param nameField the field of a member by which they are sorted. The next page's token is that of the last one.
+     * @param nameOf gives the name by which the members are sorted. The next page's token is that of the last one.
+     * @param listOf creates the response from its links and its members
      */
-    public ObjectNode page(String collection, String kind, Stream<ObjectNode> members, String nameField) {
-        List<ObjectNode> page = new ArrayList<>();
+    public <T extends Record, L> L page(
+            String collection,
+            Stream<T> members,
+            Function<T, String> nameOf,
+            BiFunction<ListMetadata, List<T>, L> listOf) {
+        List<T> page = new ArrayList<>();
         long sizeBytes = LIST_FRAME_BYTES;
-        for (Iterator<ObjectNode> rest = members.iterator(); rest.hasNext(); ) {
-            ObjectNode member = rest.next();
-            sizeBytes += GatewayResponse.sizeOf(Bytes.wrap(StrictJsonMapper.bytes(member))) + 1;
+        for (Iterator<T> rest = members.iterator(); rest.hasNext(); ) {
+            T member = rest.next();
+            sizeBytes += GatewayResponse.sizeOf(Bytes.wrap(StrictJsonMapper.bytes(WireJson.tree(member)))) + 1;
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES && !page.isEmpty()) {
-                String last = page.getLast().path(nameField).asText();
-                return list(collection, kind, Optional.of(last), page);
+                return listOf.apply(list(collection, Optional.of(nameOf.apply(page.getLast()))), page);
             }
             page.add(member);
         }
-        return list(collection, kind, Optional.empty(), page);
-    }
-
-    private static ObjectNode listAt(String path, String kind, Optional<String> next, List<ObjectNode> members) {
-        ObjectNode json = StrictJsonMapper.object().put("kind", kind);
-        json.putObject("metadata")
-                .put("self", path)
-                .put(
-                        "next",
-                        next.map(token -> path + "?page_token=" + encode(token)).orElse(null));
-        json.putArray("data").addAll(members);
-        return json;
+        return listOf.apply(list(collection), page);
     }
 }

@@ -1,8 +1,10 @@
 package io.tidemark.api.json;
 
+import static io.tidemark.api.json.RequestBinder.invalid;
+
 import io.tidemark.api.invocation.Change;
+import io.tidemark.wire.Seek;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,34 +16,32 @@ import java.util.Optional;
 public record SeekRequest(
         Optional<Long> timestampMs, int partition, long offset, boolean isForwardOnly, SeekReport report) {
     public static SeekRequest read(String text) {
-        JsonFieldReader body = JsonFieldReader.ofBody(
-                text, List.of("timestamp", "partition_id", "offset", "forward_only", "validate_only", "allow"));
-        Optional<Long> timestampMs = body.text("timestamp")
+        Seek seek = RequestBinder.read(text, Seek.class);
+        Optional<Long> timestampMs = seek.timestamp()
                 .map(time -> TimestampParser.parse(time)
-                        .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
-        Optional<Long> partition = body.number("partition_id", 0, Integer.MAX_VALUE);
-        Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
-        boolean hasPosition = partition.isPresent() || offset.isPresent();
+                        .orElseThrow(() -> invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
+        boolean hasPosition = seek.partitionId().isPresent() || seek.offset().isPresent();
         if (timestampMs.isPresent() == hasPosition) {
             String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
-            throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
+            throw invalid("timestamp", problem + ": give either a time, or partition_id and offset");
         }
-        boolean isForwardOnly = body.flag("forward_only").orElse(false);
-        if (timestampMs.isPresent() && isForwardOnly) {
-            throw body.invalid("forward_only", "needs partition_id and offset");
+        boolean validateOnly = seek.validateOnly().orElse(false);
+SeekReport report = new SeekReport(timestampMs.isPresent(), validateOnly, seek.allow());
+        if (timestampMs.isPresent() && seek.forwardOnly()) {
+            throw invalid("forward_only", "needs partition_id and offset");
         }
         if (timestampMs.isPresent()) {
-            return new SeekRequest(timestampMs, 0, 0, /* isForwardOnly= */ false, new SeekReport(body));
+            return new SeekRequest(timestampMs, 0, 0, /* isForwardOnly= */ false, report);
         }
-        if (body.flag("validate_only").orElse(false)) {
-            throw body.invalid("validate_only", "needs timestamp");
+        if (validateOnly) {
+            throw invalid("validate_only", "needs timestamp");
         }
         return new SeekRequest(
                 timestampMs,
-                body.required("partition_id", partition).intValue(),
-                body.required("offset", offset),
-                isForwardOnly,
-                new SeekReport(body));
+                seek.partitionId().orElseThrow(() -> invalid("partition_id", "is missing")),
+                seek.offset().orElseThrow(() -> invalid("offset", "is missing")),
+                seek.forwardOnly(),
+                report);
     }
 
     /** Describes the seek for the change log. */

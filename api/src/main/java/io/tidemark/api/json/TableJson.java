@@ -1,9 +1,9 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.table.TableStatus;
-import io.tidemark.topic.TableColumn;
+import io.tidemark.wire.TableColumnData;
+import io.tidemark.wire.TableData;
+import io.tidemark.wire.TableList;
 import java.util.List;
 
 /** Writes the JSON of tables. */
@@ -14,48 +14,51 @@ public final class TableJson {
         this.clusterId = clusterId;
     }
 
-    public ObjectNode list(List<TableStatus> tables) {
+    public TableList list(List<TableStatus> tables) {
         return RestResourcePathAndName.cluster(clusterId)
-                .page("tables", "KafkaTableList", tables.stream().map(this::table), "topic_name");
+                .page("tables", tables.stream().map(this::table), TableData::topicName, TableList::new);
     }
 
-    public ObjectNode table(TableStatus table) {
-        ObjectNode json = RestResourcePathAndName.topic(clusterId, table.topic())
-                .part("table")
-                .describe("KafkaTable")
-                .put("cluster_id", clusterId)
-                .put("topic_name", table.topic().value())
-                .put("table_name", table.name())
-                .put("state", table.state().name())
-                .put("metadata_location", table.metadataLocation().orElse(null))
-                .put("lag", table.lag().orElse(null))
-                .put("missed_offsets", table.missedOffsets())
-                .put("rows_with_error", table.rowsWithError())
-                .put("held_partitions", table.heldPartitions())
-                .put("last_error", table.error().orElse(""))
-                .put(
-                        "duckdb_command",
-                        table.metadataLocation()
-                                .map(location -> duckDbCommand(table, location))
-                                .orElse(null));
-        ArrayNode columns = json.putArray("columns");
-        for (TableColumn column : table.columns().list()) {
-            columns.addObject()
-                    .put("name", column.name())
-                    .put("type", column.typeName())
-                    .put("path", column.pointer());
-        }
-        ArrayNode derived = json.putArray("derived_columns");
-        table.derivedColumns()
-                .forEach((name, type) -> derived.addObject().put("name", name).put("type", type));
-        json.put("repairing", table.refusedColumns().repairRequestedAt().isPresent());
-        ArrayNode refused = json.putArray("refused_columns");
-        table.refusedColumns()
-                .reasons()
-                .forEach((name, reason) -> refused.addObject().put("name", name).put("reason", reason));
-        table.nextOffsets().forEach(json.putArray("next_offsets")::add);
-        table.endOffsets().forEach(json.putArray("end_offsets")::add);
-        return json;
+    public TableData table(TableStatus table) {
+        return new TableData(
+                RestResourcePathAndName.topic(clusterId, table.topic())
+                        .part("table")
+                        .metadata(),
+                clusterId,
+                table.topic().value(),
+                table.name(),
+                state(table),
+                table.metadataLocation().orElse(null),
+                table.lag().orElse(null),
+                table.missedOffsets(),
+                table.rowsWithError(),
+                table.heldPartitions(),
+                table.error().orElse(""),
+                table.metadataLocation()
+                        .map(location -> duckDbCommand(table, location))
+                        .orElse(null),
+                table.columns().list().stream()
+                        .map(column -> new TableColumnData(column.name(), column.typeName(), column.pointer()))
+                        .toList(),
+                table.derivedColumns().entrySet().stream()
+                        .map(column -> new TableData.DerivedColumn(column.getKey(), column.getValue()))
+                        .toList(),
+                table.refusedColumns().repairRequestedAt().isPresent(),
+                table.refusedColumns().reasons().entrySet().stream()
+                        .map(column -> new TableData.RefusedColumn(column.getKey(), column.getValue()))
+                        .toList(),
+                table.nextOffsets(),
+                table.endOffsets());
+    }
+
+    private static TableData.State state(TableStatus table) {
+        return switch (table.state()) {
+            case ACTIVE -> TableData.State.ACTIVE;
+            case PAUSED -> TableData.State.PAUSED;
+            case BLOCKED -> TableData.State.BLOCKED;
+            case TOPIC_DELETED -> TableData.State.TOPIC_DELETED;
+            case DROPPING -> TableData.State.DROPPING;
+        };
     }
 
     /** Returns a line for a shell, which opens DuckDB with a view that has the name of the table. */

@@ -87,15 +87,15 @@ public final class TimestampParser {
     }
 
     /** Reads the field {@code start} of a subscription or a queue. Returns a timestamp as in ListOffsets. */
-    public static Optional<Long> start(JsonFieldReader body) {
-        return body.text("start").map(text -> switch (text.toLowerCase(Locale.ROOT)) {
+    public static long start(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "earliest" -> Settings.EARLIEST;
             case "latest" -> Settings.LATEST;
             default ->
                 parse(text)
-                        .orElseThrow(
-                                () -> body.invalid("start", "is neither earliest, latest nor a time: " + EXPECTED));
-        });
+                        .orElseThrow(() ->
+                                RequestBinder.invalid("start", "is neither earliest, latest nor a time: " + EXPECTED));
+        };
     }
 
     /** Returns a message if the text is a number that the client has probably not meant as epoch milliseconds. */

@@ -1,14 +1,24 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.PermissionChecker;
+import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.partition.keyindex.KeyIndexStatusReader;
 import io.tidemark.produce.ErasureService;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.wire.ClusterData;
+import io.tidemark.wire.ClusterList;
+import io.tidemark.wire.ConfigSource;
+import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.PartitionList;
+import io.tidemark.wire.TopicConfigData;
+import io.tidemark.wire.TopicConfigData.Synonym;
+import io.tidemark.wire.TopicConfigList;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.TopicList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,156 +41,156 @@ public final class TopicReplyJson {
         this.clusterId = clusterId;
     }
 
-    public ObjectNode cluster() {
+    public ClusterData cluster() {
         RestResourcePathAndName cluster = RestResourcePathAndName.cluster(clusterId);
-        ObjectNode json = cluster.describe("KafkaCluster").put("cluster_id", clusterId);
-        cluster.putRelated(json, "topics");
-        cluster.putRelated(json, "consumer_groups", "consumer-groups");
-        cluster.putRelated(json, "acls");
-        cluster.putRelated(json, "brokers");
-        cluster.putRelated(json, "broker_configs", "broker-configs");
-        cluster.putRelated(json, "partition_reassignments", "topics/-/partitions/-/reassignment");
-        return json;
+        return new ClusterData(
+                cluster.metadata(),
+                clusterId,
+                cluster.related("topics"),
+                cluster.related("consumer-groups"),
+                cluster.related("acls"),
+                cluster.related("brokers"),
+                cluster.related("broker-configs"),
+                cluster.related("topics/-/partitions/-/reassignment"));
     }
 
-    public ObjectNode clusters() {
-        return RestResourcePathAndName.clusters(cluster());
+    public ClusterList clusters() {
+        return new ClusterList(RestResourcePathAndName.clusters(), List.of(cluster()));
     }
 
     /**
-     * Returns the JSON for a list of topics.
+     * Returns one page of topics.
      *
      * @param next the token for the next page; absent on the last page
+     * @param permissions present if the topics should list their authorized operations
      */
-    public ObjectNode topics(List<Topic> topics, Optional<String> next) {
-        return RestResourcePathAndName.cluster(clusterId)
-                .list(
-                        "topics",
-                        "KafkaTopicList",
-                        next,
-                        topics.stream().map(this::topic).toList());
+    public TopicList topics(List<Topic> topics, Optional<String> next, Optional<PermissionChecker> permissions) {
+        return new TopicList(
+                RestResourcePathAndName.cluster(clusterId).list("topics", next),
+                topics.stream().map(topic -> topic(topic, permissions)).toList());
     }
 
-    public ObjectNode topic(Topic topic) {
-        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name());
-        ObjectNode json = putNames(resource.describe("KafkaTopic"), topic)
-                .put("topic_id", topic.id().toString())
-                .put("is_internal", topic.name().isInternal())
-                .put("replication_factor", topic.replicationFactor())
-                .put("partitions_count", topic.partitionCount());
-        resource.putRelated(json, "partitions");
-        resource.putRelated(json, "configs");
-        resource.putRelated(json, "partition_reassignments", "partitions/-/reassignment");
-        return json;
+    public TopicData topic(Topic topic) {
+        return topic(topic, Optional.empty());
     }
 
-    /** Adds the field {@code authorized_operations} to the JSON of a topic. */
-    public static void putAuthorizedOperations(ObjectNode topic, PermissionChecker permissions) {
-        String name = topic.path("topic_name").asText();
-        TOPIC_OPERATIONS.stream()
-                .filter(operation -> permissions.allows(AclOperation.valueOf(operation), ResourceType.TOPIC, name))
-                .forEach(topic.putArray("authorized_operations")::add);
+    /** @param permissions present if the topic should list its authorized operations */
+    public TopicData topic(Topic topic, Optional<PermissionChecker> permissions) {
+        RestResourcePathAndName resource = resource(topic);
+        return new TopicData(
+                resource.metadata(),
+                clusterId,
+                topic.name().value(),
+                topic.id().toString(),
+                topic.name().isInternal(),
+                topic.replicationFactor(),
+                topic.partitionCount(),
+                resource.related("partitions"),
+                resource.related("configs"),
+                resource.related("partitions/-/reassignment"),
+                permissions.map(caller -> authorizedOperations(topic.name().value(), caller)));
     }
 
-    public ObjectNode partitions(
+    /** Returns the operations that the caller may perform on the topic. */
+    private static List<String> authorizedOperations(String topic, PermissionChecker permissions) {
+        return TOPIC_OPERATIONS.stream()
+                .filter(operation -> permissions.allows(AclOperation.valueOf(operation), ResourceType.TOPIC, topic))
+                .toList();
+    }
+
+    public PartitionList partitions(
             Topic topic,
             List<PartitionOffsetsAndSize> statuses,
             Map<Integer, KeyIndexStatusReader.Status> keyIndexes,
             Map<Integer, ErasureService.Status> erasures) {
-        return RestResourcePathAndName.topic(clusterId, topic.name())
-                .list(
-                        "partitions",
-                        "KafkaPartitionList",
-                        IntStream.range(0, topic.partitionCount())
-                                .mapToObj(partition ->
-                                        partition(topic, partition, statuses.get(partition), keyIndexes, erasures))
-                                .toList());
+        return new PartitionList(
+                resource(topic).list("partitions"),
+                IntStream.range(0, topic.partitionCount())
+                        .mapToObj(
+                                partition -> partition(topic, partition, statuses.get(partition), keyIndexes, erasures))
+                        .toList());
     }
 
-    public ObjectNode partition(
+    public PartitionData partition(
             Topic topic,
             int partition,
             PartitionOffsetsAndSize status,
             Map<Integer, KeyIndexStatusReader.Status> keyIndexes,
             Map<Integer, ErasureService.Status> erasures) {
-        RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
-                .child("partitions", "partition", Integer.toString(partition));
-        ObjectNode json = putNames(resource.describe("KafkaPartition"), topic)
-                .put("partition_id", partition)
-                .put("log_start_offset", status.offsets().logStartOffset())
-                .put("last_stable_offset", status.offsets().lastStableOffset())
-                .put("high_watermark", status.offsets().highWatermark())
-                .put("size_bytes", status.sizeBytes())
-                .put("stored_bytes", status.storedBytes());
-        status.offsets()
-                .dropped()
-                .ranges()
-                .forEach(range -> json.withArrayProperty("dropped_offsets")
-                        .addObject()
-                        .put("from_offset", range.from())
-                        .put("to_offset", range.to()));
-        Optional.ofNullable(keyIndexes.get(partition))
-                .ifPresent(index -> json.putObject("key_index")
-                        .put("indexed", index.indexed())
-                        .put("missing", index.missing())
-                        .put("recent", index.recent()));
-        Optional.ofNullable(erasures.get(partition)).ifPresent(orders -> {
-            ObjectNode counts = json.putObject("erasures")
-                    .put("erasing", orders.erasing())
-                    .put("tombstones", orders.tombstones())
-                    .put("failed", orders.failed())
-                    .put("oldest_timestamp", orders.oldestMs());
-            orders.offsets().ifPresent(offsets -> offsets.forEach(counts.putArray("offsets")::add));
-        });
-        resource.putRelated(json, "replicas");
-        resource.putRelated(json, "reassignment");
-        return json;
-    }
-
-    public ObjectNode configs(Topic topic) {
-        return RestResourcePathAndName.topic(clusterId, topic.name())
-                .list(
-                        "configs",
-                        "KafkaTopicConfigList",
-                        topic.config().describedWithOwnDefaults().stream()
-                                .map(config -> config(topic, config))
-                                .toList());
-    }
-
-    public ObjectNode config(Topic topic, DescribedTopicConfig config) {
         RestResourcePathAndName resource =
-                RestResourcePathAndName.topic(clusterId, topic.name()).child("configs", "config", config.name());
-        ObjectNode json = putNames(resource.describe("KafkaTopicConfig"), topic)
-                .put("name", config.name())
-                .put("value", config.value())
-                .put("is_default", config.isDefault())
-                .put("is_read_only", false)
-                .put("is_sensitive", false)
-                .put("source", config.source().name())
-                .put("has_effect", config.hasEffect());
-        ArrayNode synonyms = json.putArray("synonyms");
+                resource(topic).child("partitions", "partition", Integer.toString(partition));
+        PartitionOffsets offsets = status.offsets();
+        return new PartitionData(
+                resource.metadata(),
+                clusterId,
+                topic.name().value(),
+                partition,
+                offsets.logStartOffset(),
+                offsets.lastStableOffset(),
+                offsets.highWatermark(),
+                status.sizeBytes(),
+                status.storedBytes(),
+                offsets.dropped().ranges().stream()
+                        .map(range -> new PartitionData.DroppedRange(range.from(), range.to()))
+                        .toList(),
+                Optional.ofNullable(keyIndexes.get(partition)).map(TopicReplyJson::keyIndex),
+                Optional.ofNullable(erasures.get(partition)).map(TopicReplyJson::erasures),
+                resource.related("replicas"),
+                resource.related("reassignment"));
+    }
+
+    private static PartitionData.KeyIndex keyIndex(KeyIndexStatusReader.Status status) {
+        return new PartitionData.KeyIndex(status.indexed(), status.missing(), status.recent());
+    }
+
+    private static PartitionData.Erasures erasures(ErasureService.Status status) {
+        return new PartitionData.Erasures(
+                status.erasing(), status.tombstones(), status.failed(), status.oldestMs(), status.offsets());
+    }
+
+    public TopicConfigList configs(Topic topic) {
+        return new TopicConfigList(
+                resource(topic).list("configs"),
+                topic.config().describedWithOwnDefaults().stream()
+                        .map(config -> config(topic, config))
+                        .toList());
+    }
+
+    public TopicConfigData config(Topic topic, DescribedTopicConfig config) {
+        return new TopicConfigData(
+                resource(topic).child("configs", "config", config.name()).metadata(),
+                clusterId,
+                topic.name().value(),
+                config.name(),
+                config.value(),
+                config.isDefault(),
+                /* isReadOnly= */ false,
+                /* isSensitive= */ false,
+                source(config),
+                config.hasEffect(),
+                synonyms(topic, config));
+    }
+
+    private static List<Synonym> synonyms(Topic topic, DescribedTopicConfig config) {
+        List<Synonym> synonyms = new ArrayList<>();
         if (!config.isDefault()) {
-            putSynonym(synonyms, config);
+            synonyms.add(new Synonym(config.name(), config.value(), source(config)));
         }
-        TopicConfig.DEFAULTS
-                .described(config.name())
-                .map(kafkas -> new DescribedTopicConfig(
-                        kafkas.name(),
-                        topic.config().defaults().getOrDefault(kafkas.name(), kafkas.value()),
-                        kafkas.source(),
-                        kafkas.hasEffect()))
-                .ifPresent(each -> putSynonym(synonyms, each));
-        return json;
+        TopicConfig.DEFAULTS.described(config.name()).ifPresent(kafkaDefault -> {
+            String value = topic.config().defaults().getOrDefault(kafkaDefault.name(), kafkaDefault.value());
+            synonyms.add(new Synonym(kafkaDefault.name(), value, source(kafkaDefault)));
+        });
+        return synonyms;
     }
 
-    private ObjectNode putNames(ObjectNode json, Topic topic) {
-        return json.put("cluster_id", clusterId).put("topic_name", topic.name().value());
+    private static ConfigSource source(DescribedTopicConfig config) {
+        return switch (config.source()) {
+            case DEFAULT_CONFIG -> ConfigSource.DEFAULT_CONFIG;
+            case DYNAMIC_TOPIC_CONFIG -> ConfigSource.DYNAMIC_TOPIC_CONFIG;
+        };
     }
 
-    private static void putSynonym(ArrayNode synonyms, DescribedTopicConfig config) {
-        synonyms.addObject()
-                .put("name", config.name())
-                .put("value", config.value())
-                .put("source", config.source().name());
+    private RestResourcePathAndName resource(Topic topic) {
+        return RestResourcePathAndName.topic(clusterId, topic.name());
     }
 }

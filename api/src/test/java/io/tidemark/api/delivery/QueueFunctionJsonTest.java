@@ -2,12 +2,12 @@ package io.tidemark.api.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.delivery.QueueFunctionJson.Sight;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Failure;
 import io.tidemark.queue.group.QueueFunction.Runs;
 import io.tidemark.queue.group.QueueFunction.Settings;
+import io.tidemark.wire.QueueFunctionData;
 import org.junit.jupiter.api.Test;
 
 final class QueueFunctionJsonTest {
@@ -17,25 +17,23 @@ final class QueueFunctionJsonTest {
 
     @Test
     void functionWaitsWhileLostCallsTakeAllPlaces() {
-        JsonNode json = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 29_999);
+        QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 29_999);
 
-        assertThat(json.get("state").asText()).isEqualTo("WAITING");
-        assertThat(json.get("last_error").asText()).contains("dropped", "until 1970-01-01T00:00:30Z", ":resume");
+        assertThat(function.state()).isEqualTo(QueueFunctionData.State.WAITING);
+        assertThat(function.lastError()).contains("dropped", "until 1970-01-01T00:00:30Z", ":resume");
     }
 
     @Test
     void functionRunsOnceAPlaceIsFree() {
-        JsonNode json = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 30_000);
+        QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 30_000);
 
-        assertThat(json.get("state").asText()).isEqualTo("RUNNING");
-        assertThat(json.get("last_error").asText()).isEqualTo("dropped");
+        assertThat(function.state()).isEqualTo(QueueFunctionData.State.RUNNING);
+        assertThat(function.lastError()).isEqualTo("dropped");
     }
 
     @Test
     void waitHasItsReasonAlsoAfterAPutHasClearedTheError() {
-        assertThat(QueueFunctionJson.write(TWO_LOST.cleared(), 0, Sight.ALL, 0)
-                        .get("last_error")
-                        .asText())
+        assertThat(QueueFunctionJson.write(TWO_LOST.cleared(), 0, Sight.ALL, 0).lastError())
                 .contains(":resume");
     }
 }

@@ -175,7 +175,8 @@ abstract class OffsetLookupHandlerTest {
             delimiter = '|',
             value = {
                 "{}                           | partitions is missing",
-                "{\"partitions\":[{}]}        | partitions[0]: topic_name is missing",
+                "{\"partitions\":[{}]}        | partitions[0]: partition_id is missing",
+                "{\"partitions\":[{\"partition_id\":0,\"timestamp\":0}]} | partitions[0]: topic_name is missing",
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0}]} | timestamp is missing",
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0,\"timestamp\":\"now\"}]} | whole number",
                 "{\"partitions\":[{\"topic_name\":\"a\",\"partition_id\":0,\"timestamp\":1779235200}]} | looks like seconds",

@@ -1,14 +1,15 @@
 package io.tidemark.cli.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
-import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.AclJson;
+import io.tidemark.wire.AclBatch;
+import io.tidemark.wire.AclList;
+import io.tidemark.wire.NewPasswordData;
+import io.tidemark.wire.ResourceList;
+import io.tidemark.wire.UserList;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
@@ -18,14 +19,14 @@ import org.apache.kafka.common.acl.AclPermissionType;
 record ServedUsersAndAcls(ApiClient api) implements UsersAndAcls {
     @Override
     public List<String> users() {
-        return list("/users").stream()
-                .map(user -> user.path("user_name").asText())
+        return list("/users", UserList.class).stream()
+                .map(UserList.User::userName)
                 .toList();
     }
 
     @Override
     public void putUser(String name, String password) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("password", password);
+        NewPasswordData body = new NewPasswordData(password, /* mustExist= */ false);
         api.bytes(ApiCall.json("PUT", "/users/" + ApiCall.encode(name), body).repeatable());
     }
 
@@ -36,7 +37,9 @@ record ServedUsersAndAcls(ApiClient api) implements UsersAndAcls {
 
     @Override
     public List<AclBinding> acls() {
-        return list("/acls").stream().map(acl -> AclJson.read("An ACL", acl)).toList();
+        return list("/acls", AclList.class).stream()
+                .map(acl -> AclJson.read("An ACL", acl))
+                .toList();
     }
 
     @Override
@@ -54,17 +57,16 @@ record ServedUsersAndAcls(ApiClient api) implements UsersAndAcls {
         List<AclBinding> ordered = acls.stream()
                 .sorted(Comparator.comparing(acl -> acl.entry().permissionType() != first))
                 .toList();
-        for (int from = 0; from < ordered.size(); from += AccessRoutes.MAX_ACLS_PER_REQUEST) {
-            int to = Math.min(ordered.size(), from + AccessRoutes.MAX_ACLS_PER_REQUEST);
-            ObjectNode body = JsonNodeFactory.instance.objectNode();
-            body.putArray("data").addAll(AclJson.write(ordered.subList(from, to)));
+        for (int from = 0; from < ordered.size(); from += AclBatch.MAX_ACLS) {
+            int to = Math.min(ordered.size(), from + AclBatch.MAX_ACLS);
+            AclBatch body = new AclBatch(AclJson.write(ordered.subList(from, to)));
             api.bytes(ApiCall.json("POST", path, body).repeatable());
         }
     }
 
-    private List<JsonNode> list(String path) {
+    private <T, L extends Record & ResourceList<T>> List<T> list(String path, Class<L> page) {
         try {
-            return api.list(path);
+            return api.list(path, page);
         } catch (ApiRefusal e) {
             if (e.status() == 404) {
                 throw new CommandFailure("Only a server with --tls-cert has users and ACLs. To manage them without"

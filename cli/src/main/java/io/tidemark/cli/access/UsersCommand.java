@@ -51,7 +51,7 @@ public final class UsersCommand implements Runnable {
     public void run() {
         new AccessTarget(storage, connection).run(Use.READ, access -> {
             Set<AclBinding> acls = Set.copyOf(access.acls());
-            listing.print(
+            listing.printTrees(
                     access.users().stream()
                             .map(name -> JsonNodeFactory.instance
                                     .objectNode()

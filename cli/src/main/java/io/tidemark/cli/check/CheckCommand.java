@@ -214,7 +214,7 @@ public final class CheckCommand implements Callable<Integer> {
         for (int i = 0; i < notes.size(); i++) {
             row.put(i == 0 ? "message" : "advice", notes.get(i));
         }
-        listing.print(List.of(row));
+        listing.printTrees(List.of(row));
     }
 
     private static String shown(List<Long> millis, int index) {

@@ -12,6 +12,22 @@ import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.wire.AcknowledgementBatch;
+import io.tidemark.wire.AcknowledgementData;
+import io.tidemark.wire.ConfigValue;
+import io.tidemark.wire.DeliveryList;
+import io.tidemark.wire.NewProducer;
+import io.tidemark.wire.NewQueue;
+import io.tidemark.wire.PartitionOffset;
+import io.tidemark.wire.ProducerData;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionProgress;
+import io.tidemark.wire.SubscriptionSettings;
+import io.tidemark.wire.SubscriptionState;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.TransactionEnd;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -78,10 +94,7 @@ final class Probes {
 
     void createTopic() {
         topic.create(api, PARTITIONS, Map.of("retention.ms", "-1", "max.message.bytes", "4500000"));
-        expect(
-                "the number of partitions",
-                PARTITIONS,
-                get("").path("partitions_count").asInt());
+        expect("the number of partitions", PARTITIONS, get("", TopicData.class).partitionsCount());
     }
 
     /** The first call writes records at 20, 10 and 30 ms. A later one writes them behind each time that is asked for. */
@@ -173,12 +186,10 @@ final class Probes {
 
     void lookUp() {
         for (Map.Entry<Integer, Integer> offsetAt : Map.of(5, 0, 25, 2).entrySet()) {
-            JsonNode found = get("/partitions/" + SMALL + "/offset?offset_type=timestamp&timestamp="
-                    + (TIME_MS + offsetAt.getKey()));
-            expect(
-                    "the offset for a time",
-                    offsetAt.getValue(),
-                    found.path("offset").asInt(-1));
+            PartitionOffset found = get(
+                    "/partitions/" + SMALL + "/offset?offset_type=timestamp&timestamp=" + (TIME_MS + offsetAt.getKey()),
+                    PartitionOffset.class);
+            expect("the offset for a time", offsetAt.getValue().longValue(), found.offset());
         }
     }
 
@@ -241,47 +252,55 @@ final class Probes {
     }
 
     void commitTransaction() {
-        JsonNode answer = api.json(ApiCall.json("POST", "/producers", object().put("transactional_id", topic.name())));
-        ObjectNode producer = object();
-        List.of("producer_id", "producer_epoch").forEach(field -> producer.set(field, answer.path(field)));
-        ObjectNode record = record(OTHER, "STRING", "paid").put("base_sequence", 0);
+        NewProducer wanted =
+                new NewProducer(Optional.of(topic.name()), Optional.empty(), Optional.empty(), Optional.empty());
+        ProducerData producer = api.call(ApiCall.json("POST", "/producers", wanted), ProducerData.class);
+        ObjectNode record =
+                record(OTHER, "STRING", "paid").put("base_sequence", 0).setAll(WireJson.tree(producer));
         long offset = committedEnd();
-        onWorkingRoute(() ->
-                write(post("/records", record.setAll(producer)).withHeader("Tidemark-Transactional-Id", topic.name())));
+        onWorkingRoute(() -> write(post("/records", record).withHeader("Tidemark-Transactional-Id", topic.name())));
         expect("the committed end before the commit", offset, committedEnd());
-        api.json(ApiCall.json("POST", "/transactions/" + topic.name() + ":end", producer.put("committed", true))
+        TransactionEnd commit =
+                new TransactionEnd(producer.producerId(), producer.producerEpoch(), /* committed= */ true);
+        api.json(ApiCall.json("POST", "/transactions/" + topic.name() + ":end", commit)
                 .repeatable());
         expect("the committed end after the commit and its marker", offset + 2, committedEnd());
     }
 
     private long committedEnd() {
-        return get("/partitions/" + OTHER).path("last_stable_offset").asLong();
+        return api.partition(topic.name(), OTHER).lastStableOffset();
     }
 
     void workOnQueue() {
         api.json(ApiCall.json(
                         "PUT",
                         topic.path() + QUEUE,
-                        object().put("start", "latest").put("dead_letters", false))
+                        new NewQueue(Optional.of("latest"), /* deadLetters= */ Optional.of(false), Optional.empty()))
                 .repeatable());
         String job = UUID.randomUUID().toString();
         write(post("/records", record(OTHER, "STRING", job)));
         await(QUEUE_WAIT, "The queue did not deliver a new record", () -> {
-            JsonNode delivery =
-                    api.json(post(QUEUE + "/deliveries:receive", object())).at("/data/0");
-            if (delivery.isMissingNode()) {
+            List<JsonNode> received = api.call(post(QUEUE + "/deliveries:receive", object()), DeliveryList.class)
+                    .data();
+            if (received.isEmpty()) {
                 return false;
             }
+            JsonNode delivery = received.getFirst();
             expect("the delivered value", job, delivery.at("/value/data").asText());
-            ObjectNode accepted = object();
-            accepted.putArray("acknowledgements")
-                    .addObject()
-                    .put("lock", delivery.path("lock").asText())
-                    .put("type", "ACCEPT");
-            api.json(post(QUEUE + "/deliveries:acknowledge", accepted).repeatable());
+            AcknowledgementData accepted = new AcknowledgementData(
+                    delivery.path("lock").asText(),
+                    AcknowledgementData.Type.ACCEPT,
+                    Optional.empty(),
+                    Optional.empty());
+            AcknowledgementBatch batch = new AcknowledgementBatch(List.of(accepted), Optional.empty());
+            api.json(post(QUEUE + "/deliveries:acknowledge", WireJson.tree(batch))
+                    .repeatable());
             return true;
         });
-        expect("the lag after the acknowledgement", 0, get(QUEUE).path("lag").asInt(-1));
+        expect(
+                "the lag after the acknowledgement",
+                0L,
+                get(QUEUE, QueueData.class).lag());
     }
 
     /** A subject is below a greedy route of the gateway. */
@@ -296,30 +315,36 @@ final class Probes {
     /** With one try and no dead letters, the position passes the record only if the function has accepted it. */
     void awaitDelivery(String function, Duration limit) {
         String subscription = "/subscriptions/" + ScratchTopic.PREFIX;
-        ObjectNode settings = object().put("function", function)
-                .put("start", "latest")
-                .put("tries", 1)
-                .put("dead_letters", false);
+        SubscriptionSettings settings = new SubscriptionSettings(
+                function,
+                Optional.of("latest"),
+                Optional.empty(),
+                /* tries= */ Optional.of(1),
+                /* deadLetters= */ Optional.of(false),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                /* startPaused= */ false);
         api.json(ApiCall.json("PUT", topic.path() + subscription, settings).repeatable());
         long offset = write(post("/records", record(SMALL, "STRING", DELIVERED_VALUE)));
         await(limit, "The subscription did not deliver a record", () -> {
-            JsonNode progress = get(subscription).path("partitions").path(SMALL);
-            if (progress.path("state").asText().equals("WAITING")) {
-                throw new CommandFailure("The delivery has failed: "
-                        + progress.path("last_error").asText());
+            SubscriptionProgress progress =
+                    get(subscription, SubscriptionData.class).partitions().get(SMALL);
+            if (progress.state() == SubscriptionState.WAITING) {
+                throw new CommandFailure("The delivery has failed: " + progress.lastError());
             }
-            return progress.path("next_offset").asLong() > offset;
+            return progress.nextOffset() > offset;
         });
     }
 
     /** The records are years old, and a changed config makes their partitions due at the next run. */
     void awaitRetention(Duration limit) {
-        api.bytes(ApiCall.json("PUT", topic.path() + "/configs/retention.ms", object().put("value", "60000"))
+        api.bytes(ApiCall.json("PUT", topic.path() + "/configs/retention.ms", new ConfigValue("60000"))
                 .repeatable());
         await(
                 limit,
                 "Retention did not delete an old record",
-                () -> get("/partitions/" + SMALL).path("log_start_offset").asLong() > 0);
+                () -> api.partition(topic.name(), SMALL).logStartOffset() > 0);
     }
 
     private static void await(Duration limit, String failure, BooleanSupplier isDone) {
@@ -349,6 +374,10 @@ final class Probes {
 
     private JsonNode get(String path) {
         return api.json(ApiCall.get(topic.path() + path));
+    }
+
+    private <T extends Record> T get(String path, Class<T> response) {
+        return api.get(topic.path() + path, response);
     }
 
     private ApiCall post(String path, JsonNode body) {

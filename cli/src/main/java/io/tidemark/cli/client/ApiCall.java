@@ -3,6 +3,7 @@ package io.tidemark.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.WireJson;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,6 +32,10 @@ public record ApiCall(String method, String path, Map<String, String> headers, B
     public static ApiCall json(String method, String path, JsonNode body) {
         return new ApiCall(
                 method, path, Map.of("Content-Type", "application/json"), Bytes.utf8(body.toString()), false);
+    }
+
+    public static ApiCall json(String method, String path, Record body) {
+        return json(method, path, WireJson.tree(body));
     }
 
     public static String topicPath(String topic) {

@@ -3,10 +3,7 @@ package io.tidemark.cli.client;
 import static io.tidemark.client.transport.Endpoints.CLUSTERS;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.transport.Cluster;
@@ -21,6 +18,16 @@ import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Patience;
 import io.tidemark.client.transport.Retrier.Request;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.ClusterData;
+import io.tidemark.wire.ClusterList;
+import io.tidemark.wire.NewTopicData;
+import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.PartitionList;
+import io.tidemark.wire.ResourceList;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionList;
+import io.tidemark.wire.TopicConfigData;
+import io.tidemark.wire.TopicConfigList;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -138,12 +145,11 @@ public final class ApiClient implements Cluster {
 
     private String findCluster() {
         try {
-            String id = parse(send(base + CLUSTERS, ApiCall.get(""), Answer::isSuccess))
-                    .at("/data/0/cluster_id")
-                    .asText();
-            if (id.isEmpty()) {
-                throw strangeAnswer();
-            }
+            List<ClusterData> clusters = parse(
+                            send(base + CLUSTERS, ApiCall.get(""), Answer::isSuccess), ClusterList.class)
+                    .data();
+            String id =
+                    clusters.stream().findFirst().map(ClusterData::clusterId).orElseThrow(this::strangeAnswer);
             return base + CLUSTERS + "/" + ApiCall.encode(id);
         } catch (ApiRefusal e) {
             throw switch (e.status()) {
@@ -161,6 +167,14 @@ public final class ApiClient implements Cluster {
     /** Returns the answer as JSON. An answer without a body gives a missing node. */
     public JsonNode json(ApiCall call) {
         return parse(bytes(call));
+    }
+
+    public <T extends Record> T call(ApiCall call, Class<T> response) {
+        return parse(bytes(call), response);
+    }
+
+    public <T extends Record> T get(String path, Class<T> response) {
+        return call(ApiCall.get(path), response);
     }
 
     /** Returns the body of the answer. */
@@ -221,10 +235,18 @@ public final class ApiClient implements Cluster {
                 .with(answer.user().map(name -> Map.of("tidemark-user", name)).orElse(Map.of()));
     }
 
-    /** Returns the answer, or empty if its status is 404. */
-    public Optional<JsonNode> find(String path) {
+    /** Returns the response, or empty if its status is 404. */
+    public <T extends Record> Optional<T> find(String path, Class<T> response) {
+        return findBytes(path).map(body -> parse(body, response));
+    }
+
+    public boolean exists(String path) {
+        return findBytes(path).isPresent();
+    }
+
+    Optional<byte[]> findBytes(String path) {
         try {
-            return Optional.of(json(ApiCall.get(path)));
+            return Optional.of(bytes(ApiCall.get(path)));
         } catch (ApiRefusal e) {
             if (e.status() == 404) {
                 return Optional.empty();
@@ -234,9 +256,9 @@ public final class ApiClient implements Cluster {
     }
 
     /** Returns the entries of a list; none if the user may not see it. */
-    public List<JsonNode> listIfAllowed(String path) {
+    public <T, L extends Record & ResourceList<T>> List<T> listIfAllowed(String path, Class<L> page) {
         try {
-            return list(path);
+            return list(path, page);
         } catch (ApiRefusal e) {
             if (e.is("TOPIC_AUTHORIZATION_FAILED")) {
                 return List.of();
@@ -246,25 +268,43 @@ public final class ApiClient implements Cluster {
     }
 
     /** Returns the entries of a list, from all its pages. */
-    public List<JsonNode> list(String path) {
-        List<JsonNode> entries = new ArrayList<>();
+    public <T, L extends Record & ResourceList<T>> List<T> list(String path, Class<L> pageType) {
+        List<T> entries = new ArrayList<>();
         for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
-            JsonNode page = json(ApiCall.get(path + query.get()));
-            page.path("data").forEach(entries::add);
-            query = Optional.ofNullable(page.at("/metadata/next").textValue())
-                    .map(link -> link.substring(link.indexOf('?')));
+            L page = get(path + query.get(), pageType);
+            entries.addAll(page.data());
+            query = page.metadata().nextQuery();
         }
         return entries;
     }
 
+    public List<PartitionData> partitions(String topic) {
+        return list(ApiCall.topicPath(topic) + "/partitions", PartitionList.class);
+    }
+
+    public PartitionData partition(String topic, int partition) {
+        return get(ApiCall.topicPath(topic) + "/partitions/" + partition, PartitionData.class);
+    }
+
+    public List<TopicConfigData> configs(String topic) {
+        return list(ApiCall.topicPath(topic) + "/configs", TopicConfigList.class);
+    }
+
+    /** Returns the value of one config of a topic. */
+    public String config(String topic, String name) {
+        return get(ApiCall.topicPath(topic) + "/configs/" + name, TopicConfigData.class)
+                .value();
+    }
+
+    public List<SubscriptionData> subscriptions(String topic) {
+        return list(ApiCall.topicPath(topic) + "/subscriptions", SubscriptionList.class);
+    }
+
     /** Creates the topic, unless it exists. Returns whether it is new. */
     public boolean createTopic(String name, Optional<Integer> partitions, Map<String, String> configs) {
-        ObjectNode topic = JsonNodeFactory.instance.objectNode().put("topic_name", name);
-        partitions.ifPresent(count -> topic.put("partitions_count", count));
-        ArrayNode entries = topic.putArray("configs");
-        configs.forEach((key, value) -> entries.addObject().put("name", key).put("value", value));
         try {
-            json(ApiCall.json("POST", "/topics", topic).repeatable());
+            bytes(ApiCall.json("POST", "/topics", NewTopicData.of(name, partitions, configs))
+                    .repeatable());
             return true;
         } catch (ApiRefusal e) {
             if (e.is("TOPIC_ALREADY_EXISTS")) {

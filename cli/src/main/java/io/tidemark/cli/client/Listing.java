@@ -1,6 +1,8 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.wire.RecordShape;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +45,23 @@ public final class Listing {
     }
 
     /** A table shows the given fields. JSON lines have all fields. */
-    public void print(List<? extends JsonNode> rows, String... columns) {
+    public void print(List<? extends Record> rows, String... columns) {
+        if (isTable()) {
+            rows.stream().map(Record::getClass).distinct().forEach(type -> requireFields(type, columns));
+        }
+        printTrees(rows.stream().map(WireJson::tree).toList(), columns);
+    }
+
+    /** A misspelled column would otherwise be blank. */
+    private static void requireFields(Class<?> type, String... columns) {
+        List<String> fields = RecordShape.of(type).names();
+        if (!fields.containsAll(List.of(columns))) {
+            throw new IllegalArgumentException(type + " lacks one of the columns " + List.of(columns));
+        }
+    }
+
+    /** Works like {@link #print} for rows that a command has built or extended itself. */
+    public void printTrees(List<? extends JsonNode> rows, String... columns) {
         Output out = Output.of(spec);
         if (isTable()) {
             table(rows, List.of(columns)).forEach(out::line);

@@ -2,14 +2,20 @@ package io.tidemark.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.topic.NearestName;
+import io.tidemark.wire.ConsumerGroup;
+import io.tidemark.wire.ConsumerGroupList;
+import io.tidemark.wire.QueueList;
+import io.tidemark.wire.QueueNameData;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.TopicList;
 import java.net.URLDecoder;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Asks the API which name the user may have meant. Each method returns a sentence after a space. It is empty if the name
@@ -31,7 +37,9 @@ public final class NameHints {
     }
 
     public String group(String name) {
-        return hint(name, () -> names(api.list("/consumer-groups").stream(), "consumer_group_id"));
+        return hint(
+                name,
+                () -> names(api.list("/consumer-groups", ConsumerGroupList.class), ConsumerGroup::consumerGroupId));
     }
 
     public String subject(String name) {
@@ -56,21 +64,21 @@ public final class NameHints {
     }
 
     private List<String> topics() {
-        return names(api.list("/topics").stream(), "topic_name");
+        return names(api.list("/topics", TopicList.class), TopicData::topicName);
     }
 
     private List<String> readers(String topic, String kind) {
-        return kind.equals("queues")
-                ? names(
-                        api.list("/queues").stream()
-                                .filter(queue ->
-                                        queue.path("topic_name").asText().equals(topic)),
-                        "group_id")
-                : names(api.list(ApiCall.topicPath(topic) + "/subscriptions").stream(), "subscription_name");
+        if (!kind.equals("queues")) {
+            return names(api.subscriptions(topic), SubscriptionData::subscriptionName);
+        }
+        return api.list("/queues", QueueList.class).stream()
+                .filter(queue -> queue.topicName().equals(topic))
+                .map(QueueNameData::groupId)
+                .toList();
     }
 
-    private static List<String> names(Stream<JsonNode> entries, String field) {
-        return entries.map(entry -> entry.path(field).asText()).toList();
+    private static <T> List<String> names(List<T> entries, Function<T, String> nameOf) {
+        return entries.stream().map(nameOf).toList();
     }
 
     private static String hint(String name, Supplier<List<String>> names) {

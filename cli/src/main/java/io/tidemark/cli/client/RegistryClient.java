@@ -54,7 +54,7 @@ public final class RegistryClient {
 
     /** Returns the answer, or empty if its status is 404. */
     public Optional<JsonNode> find(String path) {
-        return api.find(path);
+        return api.findBytes(path).map(api::parse);
     }
 
     public List<String> subjects(boolean includeDeleted) {

@@ -1,7 +1,7 @@
 package io.tidemark.cli.input;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.wire.PartitionData;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -36,13 +36,9 @@ public record TypedOffset(Origin origin, long number) {
     }
 
     /** Returns the gaps that the API lists for a partition. */
-    public static DroppedOffsets droppedIn(JsonNode partition) {
-        return new DroppedOffsets(partition
-                .path("dropped_offsets")
-                .valueStream()
-                .map(range -> new DroppedOffsets.Range(
-                        range.path("from_offset").asLong(),
-                        range.path("to_offset").asLong()))
+    public static DroppedOffsets droppedIn(PartitionData partition) {
+        return new DroppedOffsets(partition.droppedOffsets().stream()
+                .map(range -> new DroppedOffsets.Range(range.fromOffset(), range.toOffset()))
                 .toList());
     }
 

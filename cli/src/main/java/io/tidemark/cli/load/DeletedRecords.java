@@ -1,11 +1,11 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.wire.PartitionData;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -54,14 +54,12 @@ final class DeletedRecords {
     }
 
     private void readTopic() {
-        List<JsonNode> before = partitions();
+        List<PartitionData> before = api.partitions(topic.name());
         long records = count("");
-        List<JsonNode> after = partitions();
+        List<PartitionData> after = api.partitions(topic.name());
         hasGaps = records < offsets(before);
         mayHaveGaps = records < offsets(after);
-        logStarts = after.stream()
-                .map(partition -> partition.path("log_start_offset").asLong())
-                .toList();
+        logStarts = after.stream().map(PartitionData::logStartOffset).toList();
     }
 
     /**
@@ -76,16 +74,10 @@ final class DeletedRecords {
         return records < file.records() || (records > file.records() && hasGaps);
     }
 
-    private List<JsonNode> partitions() {
-        return api.list(ApiCall.topicPath(topic.name()) + "/partitions");
-    }
-
-    private static long offsets(List<JsonNode> partitions) {
+    private static long offsets(List<PartitionData> partitions) {
         return partitions.stream()
                 .mapToLong(partition -> TypedOffset.droppedIn(partition)
-                        .keptBetween(
-                                partition.path("log_start_offset").asLong(),
-                                partition.path("high_watermark").asLong()))
+                        .keptBetween(partition.logStartOffset(), partition.highWatermark()))
                 .sum();
     }
 

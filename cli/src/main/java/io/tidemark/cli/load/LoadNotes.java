@@ -9,6 +9,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.PartitionData;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,13 +42,13 @@ final class LoadNotes {
     LoadNotes(ApiClient api, TargetTopic target) {
         this.api = api;
         this.target = target;
-        Optional<JsonNode> partition = api.find(PARTITION);
+        Optional<PartitionData> partition = api.find(PARTITION, PartitionData.class);
         if (partition.isEmpty()) {
             createTopic(api);
         }
-        long end = partition.map(found -> found.path("high_watermark").asLong()).orElse(0L);
+        long end = partition.map(PartitionData::highWatermark).orElse(0L);
         if (end >= 10 * SUMMARY_STEP) {
-            long start = partition.orElseThrow().path("log_start_offset").asLong();
+            long start = partition.orElseThrow().logStartOffset();
             NoteSummary.newest(api, target)
                     .filter(summary -> summary.beginsAtOrAfter(start))
                     .ifPresent(summary -> {

@@ -414,9 +414,7 @@ final class Loader {
                                 topic,
                                 record -> schemas.encode(record, file.schemas()),
                                 keepsPartitions,
-                                offsets.areBefore(rest)
-                                        ? offsets.at(topic.offsets(api, "high_watermark"), 0)::cover
-                                        : stored -> false,
+                                offsets.areBefore(rest) ? offsets.at(topic.endOffsets(api), 0)::cover : stored -> false,
                                 DoubledRecords.CHUNK_RECORDS)
                         .find(records, loaded, rest));
     }
@@ -470,7 +468,7 @@ final class Loader {
     private Part.Producer nextProducer(CheckedFile file) {
         OptionalInt maxRecordBytes =
                 file.isFollowedLog() ? OptionalInt.of(topic.maxRecordBytes()) : OptionalInt.empty();
-        List<Long> ends = topic.offsets(api, "high_watermark");
+        List<Long> ends = topic.endOffsets(api);
         Part.Producer next = ownProducer
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
                 .map(producer -> new Part.Producer(

@@ -1,12 +1,12 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.wire.PartitionData;
 import java.util.Optional;
 
 /** Reads the batches that one partition has of a part, from an offset to the present end of the partition. */
@@ -23,14 +23,13 @@ final class StoredPart {
     private long offset;
 
     StoredPart(ApiClient api, String partitionPath, Part.Producer producer, long offset) {
-        JsonNode partition = api.json(ApiCall.get(partitionPath));
+        PartitionData partition = api.get(partitionPath, PartitionData.class);
         this.api = api;
         this.path = partitionPath;
         this.producer = producer;
-        this.end = partition.path("high_watermark").asLong();
+        this.end = partition.highWatermark();
         this.dropped = TypedOffset.droppedIn(partition);
-        this.hasGap = dropped.hasMissedRecords(
-                offset, partition.path("log_start_offset").asLong());
+        this.hasGap = dropped.hasMissedRecords(offset, partition.logStartOffset());
         this.offset = offset;
     }
 

@@ -1,11 +1,12 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.produce.ProduceLimits;
+import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.TopicData;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -54,17 +55,10 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     }
 
     static Optional<TargetTopic> find(ApiClient api, String name) {
-        return api.find(ApiCall.topicPath(name)).map(topic -> {
+        return api.find(ApiCall.topicPath(name), TopicData.class).map(topic -> {
             Map<String, String> configs = new HashMap<>();
-            for (JsonNode config :
-                    api.json(ApiCall.get(ApiCall.topicPath(name) + "/configs")).path("data")) {
-                configs.put(config.path("name").asText(), config.path("value").asText());
-            }
-            return new TargetTopic(
-                    name,
-                    topic.path("topic_id").asText(),
-                    topic.path("partitions_count").asInt(),
-                    configs);
+            api.configs(name).forEach(config -> configs.put(config.name(), config.value()));
+            return new TargetTopic(name, topic.topicId(), topic.partitionsCount(), configs);
         });
     }
 
@@ -74,11 +68,9 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         }
     }
 
-    /** Returns one field of each partition, such as its high_watermark. */
-    List<Long> offsets(ApiClient api, String field) {
-        return api.list(ApiCall.topicPath(name) + "/partitions").stream()
-                .map(partition -> partition.path(field).asLong())
-                .toList();
+    /** Returns the high watermark of each partition. */
+    List<Long> endOffsets(ApiClient api) {
+        return api.partitions(name).stream().map(PartitionData::highWatermark).toList();
     }
 
     String partitionPath(int partition) {

@@ -1,10 +1,10 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.wire.ConfigChange;
+import io.tidemark.wire.GroupConfigChanges;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,16 +23,16 @@ record ConfigChanges(Map<String, String> values, List<String> resets) {
         return values.isEmpty() && resets.isEmpty();
     }
 
-    /** Returns the call that changes the topic or the group with this path, without a check of consent. */
+    /** Returns the call that changes the topic or the group with this path. It requires no confirmation. */
     ApiCall callFor(String path) {
-        return ApiCall.json("POST", path + "/configs:alter", body()).repeatable();
+        return ApiCall.json("POST", path + "/configs:alter", new GroupConfigChanges(data(), /* validateOnly= */ false))
+                .repeatable();
     }
 
-    ObjectNode body() {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode changes = body.putArray("data");
-        values.forEach((name, value) -> changes.addObject().put("name", name).put("value", value));
-        resets.forEach(name -> changes.addObject().put("name", name).put("operation", "DELETE"));
-        return body;
+    List<ConfigChange> data() {
+        List<ConfigChange> changes = new ArrayList<>();
+        values.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
+        resets.forEach(name -> changes.add(ConfigChange.reset(name)));
+        return changes;
     }
 }

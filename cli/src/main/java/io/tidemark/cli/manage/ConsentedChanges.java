@@ -1,22 +1,25 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.json.Consent;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.common.ErrorName;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.TopicChange;
+import io.tidemark.wire.TopicConfigChanges;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Changes of one topic. The API says which of them need consent, and one question before the first covers them all. */
 final class ConsentedChanges {
     private final ApiClient api;
     private final String topic;
     private final List<String> reasons = new ArrayList<>();
-    private final List<String> needed = new ArrayList<>();
+    private final List<Consent> needed = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
 
     ConsentedChanges(ApiClient api, String topic) {
@@ -24,15 +27,32 @@ final class ConsentedChanges {
         this.topic = topic;
     }
 
-    ConsentedChanges configure(ConfigChanges configs, Runnable report) {
-        return add("POST", "/configs:alter", configs.body(), report);
+    /** Creates the call for one change. */
+    private interface Change {
+        ApiCall call(boolean validateOnly, Optional<List<Consent>> allow);
     }
 
-    ConsentedChanges add(String method, String route, ObjectNode body, Runnable report) {
-        String path = ApiCall.topicPath(topic) + route;
-        body.putArray("allow");
+    ConsentedChanges configure(ConfigChanges configs, Runnable report) {
+        String path = ApiCall.topicPath(topic) + "/configs:alter";
+        return add(
+                (validateOnly, allow) -> ApiCall.json(
+                                "POST", path, new TopicConfigChanges(configs.data(), validateOnly, allow))
+                        .repeatable(),
+                report);
+    }
+
+    /** The call is not repeatable: after a lost response, the same number of partitions would be rejected. */
+    ConsentedChanges grow(int partitions, Runnable report) {
+        String path = ApiCall.topicPath(topic);
+        return add(
+                (validateOnly, allow) -> ApiCall.json("PATCH", path, new TopicChange(partitions, validateOnly, allow)),
+                report);
+    }
+
+    private ConsentedChanges add(Change change, Runnable report) {
+        List<Consent> allowed = new ArrayList<>();
         try {
-            api.bytes(ApiCall.json(method, path, body.deepCopy().put("validate_only", true))
+            api.bytes(change.call(/* validateOnly= */ true, Optional.of(List.of()))
                     .repeatable());
         } catch (ApiRefusal e) {
             if (!e.body().path("error_name").asText().equals(ErrorName.CONSENT_NEEDED.name())) {
@@ -40,20 +60,21 @@ final class ConsentedChanges {
             }
             JsonNode needs = e.body().path("needs");
             reasons.addAll(needs.findValuesAsText("reason"));
-            needed.addAll(needs.findValuesAsText("allow"));
-            needs.findValuesAsText("allow").stream().distinct().forEach(body.withArray("allow")::add);
+            needs.findValuesAsText("allow").stream()
+                    .distinct()
+                    .map(WireJson.constantsByWord(Consent.class)::get)
+                    .forEach(allowed::add);
         }
-        ApiCall call = ApiCall.json(method, path, body);
+        needed.addAll(allowed);
         changes.add(() -> {
-            // After a lost answer, more partitions would be refused the second time.
-            api.bytes(method.equals("PATCH") ? call : call.repeatable());
+            api.bytes(change.call(/* validateOnly= */ false, Optional.of(allowed)));
             report.run();
         });
         return this;
     }
 
     boolean needs(Consent consent) {
-        return needed.contains(consent.word());
+        return needed.contains(consent);
     }
 
     void run(Confirmation confirmation) {

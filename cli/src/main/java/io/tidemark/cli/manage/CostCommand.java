@@ -3,17 +3,17 @@ package io.tidemark.cli.manage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.wire.Cost;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -49,13 +49,13 @@ public final class CostCommand implements Runnable {
 
     @Override
     public void run() {
-        JsonNode cost = ask();
+        Cost cost = ask();
         if (!listing.isTable()) {
             listing.print(List.of(cost));
             return;
         }
         printCauses(cost);
-        if (!cost.path("is_billed").asBoolean()) {
+        if (!cost.isBilled()) {
             listing.note("");
             listing.note(
                     "This server keeps its data on its own machine, so you pay nothing. The prices are no forecast:");
@@ -66,13 +66,13 @@ public final class CostCommand implements Runnable {
             printServers(cost);
             printCapacity(cost);
         }
-        printClients(entries(cost, "clients"));
+        printClients(cost.clients());
         printCeiling(cost);
     }
 
-    private JsonNode ask() {
+    private Cost ask() {
         try {
-            return connection.connect().json(ApiCall.get("/cost"));
+            return connection.connect().get("/cost", Cost.class);
         } catch (ApiRefusal e) {
             if (e.status() != 404) {
                 throw e;
@@ -81,74 +81,65 @@ public final class CostCommand implements Runnable {
         }
     }
 
-    private void printCauses(JsonNode cost) {
+    private void printCauses(Cost cost) {
         List<JsonNode> rows = new ArrayList<>();
-        for (JsonNode cause : cost.path("causes")) {
-            if (cause.path("dollars_per_month").asDouble()
-                            + cause.path("recent_dollars_per_month").asDouble()
-                    > 0) {
-                rows.add(prices(cause).put("cause", cause.path("description").asText()));
+        for (Cost.Cause cause : cost.causes()) {
+            if (cause.dollarsPerMonth().add(cause.recentDollarsPerMonth()).signum() > 0) {
+                rows.add(prices(cause.dollarsPerMonth(), cause.recentDollarsPerMonth())
+                        .put("cause", cause.description()));
             }
         }
-        rows.add(prices(cost).put("cause", "total"));
-        listing.print(rows, "cause", "dollars_a_month", "at_the_latest_rate");
+        rows.add(prices(cost.dollarsPerMonth(), cost.recentDollarsPerMonth()).put("cause", "total"));
+        listing.printTrees(rows, "cause", "dollars_a_month", "at_the_latest_rate");
     }
 
-    private void printServers(JsonNode cost) {
+    private void printServers(Cost cost) {
         listing.note("");
-        listing.print(
-                entries(cost, "servers").stream()
-                        .map(server -> prices(server)
-                                .put("server", server.path("address").asText())
-                                .put(
-                                        "measured_for",
-                                        words(Duration.ofSeconds(
-                                                server.path("seconds").asLong())))
-                                .put(
-                                        "peak_write_units",
-                                        server.path("peak_write_units").asText())
-                                .put(
-                                        "peak_read_units",
-                                        server.path("peak_read_units").asText()))
+        listing.printTrees(
+                cost.servers().stream()
+                        .map(server -> prices(server.dollarsPerMonth(), server.recentDollarsPerMonth())
+                                .put("server", server.address())
+                                .put("measured_for", words(Duration.ofSeconds(server.seconds())))
+                                .put("peak_write_units", server.peakWriteUnits().orElse(null))
+                                .put("peak_read_units", server.peakReadUnits().orElse(null)))
                         .toList(),
                 "server",
                 "dollars_a_month",
                 "measured_for",
                 "peak_write_units",
                 "peak_read_units");
-        for (JsonNode address : cost.path("missing_servers")) {
-            listing.note("The bill lacks " + address.asText() + ": it has just started.");
+        for (String address : cost.missingServers()) {
+            listing.note("The bill lacks " + address + ": it has just started.");
         }
     }
 
-    private void printCapacity(JsonNode cost) {
-        JsonNode capacity = cost.path("capacity");
+    private void printCapacity(Cost cost) {
+        Cost.Capacity capacity = cost.capacity();
         listing.note("");
-        if (!capacity.isObject()) {
+        if (capacity == null) {
             listing.note("To advise a fixed capacity, each server must have reported a whole minute.");
             return;
         }
-        String onDemand = dollars(capacity, "on_demand_dollars_per_month");
-        String fixed = dollars(capacity, "fixed_dollars_per_month");
-        if (capacity.path("saved_dollars_per_month").asDouble() < MIN_SAVED_DOLLARS) {
+        String onDemand = dollars(capacity.onDemandDollarsPerMonth());
+        String fixed = dollars(capacity.fixedDollarsPerMonth());
+        if (capacity.savedDollarsPerMonth().doubleValue() < MIN_SAVED_DOLLARS) {
             listing.note("Stay on demand: the table's requests cost $" + onDemand
                     + " a month, and a fixed capacity for the peak $" + fixed + ".");
         } else {
-            listing.note("A fixed capacity saves $" + dollars(capacity, "saved_dollars_per_month")
-                    + " a month: it costs $" + fixed + " instead of $" + onDemand + ". In the Terraform module:");
+            listing.note("A fixed capacity saves $" + dollars(capacity.savedDollarsPerMonth()) + " a month: it costs $"
+                    + fixed + " instead of $" + onDemand + ". In the Terraform module:");
             listing.note("  table_capacity = { write_units = "
-                    + capacity.path("write_units").asLong() + ", read_units = "
-                    + capacity.path("read_units").asLong() + " }");
+                    + capacity.writeUnits() + ", read_units = "
+                    + capacity.readUnits() + " }");
             listing.note("Add the units of the functions, if they serve HTTP requests or subscriptions.");
         }
-        if (entries(cost, "servers").stream()
-                .anyMatch(server ->
-                        server.path("seconds").asLong() < Duration.ofDays(1).toSeconds())) {
+        if (cost.servers().stream()
+                .anyMatch(server -> server.seconds() < Duration.ofDays(1).toSeconds())) {
             listing.note("A server has measured for less than a day, so it may have missed your peak.");
         }
     }
 
-    private void printClients(List<JsonNode> clients) {
+    private void printClients(List<Cost.Client> clients) {
         listing.note("");
         if (clients.isEmpty()) {
             listing.note("No client has caused an early flush.");
@@ -157,32 +148,32 @@ public final class CostCommand implements Runnable {
         listing.note("These clients cause the most early flushes. Each early flush adds writes.");
         listing.print(clients, "client_id", "address", "cause", "requests", "last_request", "slowed_by_ceiling");
         clients.stream()
-                .map(client -> client.path("cause").asText())
+                .map(Cost.Client::cause)
                 .distinct()
                 .filter(EARLY_CAUSES::containsKey)
                 .forEach(cause -> listing.note(cause + ": " + EARLY_CAUSES.get(cause) + "."));
     }
 
-    private void printCeiling(JsonNode cost) {
-        JsonNode ceiling = cost.path("ceiling");
-        if (ceiling.path("saved_dollars_per_month").asDouble() > 0) {
+    private void printCeiling(Cost cost) {
+        Cost.Ceiling ceiling = cost.ceiling();
+        if (ceiling.savedDollarsPerMonth().doubleValue() > 0) {
             listing.note("");
-            listing.note("A ceiling would save about $" + dollars(ceiling, "saved_dollars_per_month")
+            listing.note("A ceiling would save about $" + dollars(ceiling.savedDollarsPerMonth())
                     + " a month: --max-early-flushes 0, or server.max_early_flushes in the module.");
             listing.note("The slowed clients would then get their answers only once in each commit interval.");
         }
     }
 
     /** Returns a row with the two prices, each as wide as the heading of its column. */
-    private static ObjectNode prices(JsonNode entry) {
+    private static ObjectNode prices(BigDecimal mean, BigDecimal recent) {
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("dollars_a_month", "%15s".formatted(dollars(entry, "dollars_per_month")))
-                .put("at_the_latest_rate", "%18s".formatted(dollars(entry, "recent_dollars_per_month")));
+                .put("dollars_a_month", "%15s".formatted(dollars(mean)))
+                .put("at_the_latest_rate", "%18s".formatted(dollars(recent)));
     }
 
-    private static String dollars(JsonNode entry, String field) {
-        return String.format(Locale.ROOT, "%,.2f", entry.path(field).asDouble());
+    private static String dollars(BigDecimal amount) {
+        return String.format(Locale.ROOT, "%,.2f", amount);
     }
 
     private static String words(Duration time) {
@@ -193,9 +184,5 @@ public final class CostCommand implements Runnable {
             return time.toHours() + " hours";
         }
         return time.toSeconds() >= 120 ? time.toMinutes() + " minutes" : time.toSeconds() + " s";
-    }
-
-    private static List<JsonNode> entries(JsonNode cost, String field) {
-        return StreamSupport.stream(cost.path(field).spliterator(), false).toList();
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.cli.manage;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.StrictUtf8Codec;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
@@ -14,6 +13,8 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.manage.KeyCounts.InPartition;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.wire.BackupErasure;
+import io.tidemark.wire.PartitionErasure;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,9 +125,7 @@ public final class EraseCommand implements Callable<Integer> {
     private Map<String, String> readConfigs(ApiClient api) {
         Map<String, String> configs = new HashMap<>();
         try {
-            api.list(ApiCall.topicPath(topic) + "/configs")
-                    .forEach(config -> configs.put(
-                            config.path("name").asText(), config.path("value").asText()));
+            api.configs(topic).forEach(config -> configs.put(config.name(), config.value()));
         } catch (ApiRefusal e) {
             if (!e.is("UNKNOWN_TOPIC_OR_PARTITION")) {
                 throw e;
@@ -154,7 +153,7 @@ public final class EraseCommand implements Callable<Integer> {
 
     private void eraseFromBackups(KeyCopies copies) {
         try {
-            copies.send(topic, JsonNodeFactory.instance.objectNode().put("backups", true));
+            copies.send(topic, JsonNodeFactory.instance.objectNode().put("backups", true), BackupErasure.class);
             listing.summarize("A full restore will erase this key again.");
         } catch (ApiRefusal e) {
             if (!e.refusesUnknownField()) {
@@ -205,7 +204,7 @@ public final class EraseCommand implements Callable<Integer> {
         if (found.partitionsOf(key).isEmpty()) {
             listing.summarize("No record of " + topic + " has exactly this key.");
         } else {
-            listing.print(
+            listing.printTrees(
                     found.partitionsOf(key).entrySet().stream()
                             .map(count -> JsonNodeFactory.instance
                                     .objectNode()
@@ -249,7 +248,7 @@ public final class EraseCommand implements Callable<Integer> {
     private long writeTombstone(KeyCopies copies, int partition) {
         try {
             ObjectNode body = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
-            return copies.send(topic, body).path("offset").asLong();
+            return copies.send(topic, body, PartitionErasure.class).offset();
         } catch (CommandFailure e) {
             throw new CommandFailure("The key is not erased from partition " + partition
                     + " on, so run the command again. " + e.getMessage());

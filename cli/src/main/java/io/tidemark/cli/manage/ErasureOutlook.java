@@ -1,9 +1,9 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.wire.TransactionData;
+import io.tidemark.wire.TransactionList;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -43,29 +43,22 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
     private List<String> openTransactions(Map<Integer, Long> tombstones) {
         return TopicLeftovers.unlessRefused(
                 "The erasure waits for an open transaction, if there is one.",
-                () -> api.list(ApiCall.topicPath(topic) + "/partitions").stream()
-                        .filter(status -> status.path("last_stable_offset").asLong()
-                                < tombstones.getOrDefault(
-                                        status.path("partition_id").asInt(), 0L))
-                        .map(status -> "Partition " + status.path("partition_id")
+                () -> api.partitions(topic).stream()
+                        .filter(status -> status.lastStableOffset() < tombstones.getOrDefault(status.partitionId(), 0L))
+                        .map(status -> "Partition " + status.partitionId()
                                 + " keeps the key while a transaction is open from offset "
-                                + status.path("last_stable_offset")
-                                + String.join("", transactionsIn(status.path("partition_id"))) + ".")
+                                + status.lastStableOffset()
+                                + String.join("", transactionsIn(status.partitionId())) + ".")
                         .toList());
     }
 
-    private List<String> transactionsIn(JsonNode partition) {
+    private List<String> transactionsIn(int partition) {
         return TopicLeftovers.unlessRefused(
                 "",
-                () -> api.list("/transactions").stream()
-                        .filter(transaction -> transaction
-                                .path("partitions")
-                                .valueStream()
-                                .anyMatch(
-                                        each -> each.path("topic_name").asText().equals(topic)
-                                                && each.path("partition_id").equals(partition)))
-                        .map(transaction ->
-                                " (" + transaction.path("transactional_id").asText() + ")")
+                () -> api.list("/transactions", TransactionList.class).stream()
+                        .filter(transaction ->
+                                transaction.partitions().contains(new TransactionData.Partition(topic, partition)))
+                        .map(transaction -> " (" + transaction.transactionalId() + ")")
                         .toList());
     }
 }

@@ -1,15 +1,21 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.ConsumerGroup;
+import io.tidemark.wire.ConsumerGroupOffsetList;
+import io.tidemark.wire.ConsumerLag;
+import io.tidemark.wire.ConsumerLagList;
+import io.tidemark.wire.Move;
+import io.tidemark.wire.OffsetReset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -76,42 +82,46 @@ final class GroupSeekCommand implements Runnable {
         if (Stream.of(to, offset, by).filter(Optional::isPresent).count() != 1) {
             throw new ParameterException(spec.commandLine(), "give one of --to, --offset and --by");
         }
-        ObjectNode body = to.map(seek::bodyFor)
-                .orElseGet(JsonNodeFactory.instance::objectNode)
-                .put("topic_name", topic);
+        Optional<String> time = to.map(typed -> SeekTarget.of(typed, seek.times));
         ApiClient api = groups.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
         offset.filter(TypedOffset::isAbsolute).ifPresent(any -> PartitionRange.requireOne(ranges, "--offset"));
-        Optional<JsonNode> lags = api.find(GroupsCommand.path(group) + "/lags");
+        Optional<ConsumerLagList> lags = api.find(GroupsCommand.path(group) + "/lags", ConsumerLagList.class);
         String hint = lags.isEmpty() ? api.hints().group(group) : "";
         if (lags.isEmpty() && by.isPresent()) {
             throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset." + hint);
         }
-        if (to.isPresent()) {
-            partition.ifPresent(number -> body.put("partition_id", number));
-        } else {
-            Map<Integer, Long> commits = lags.stream()
-                    .flatMap(list -> list.path("data").valueStream())
-                    .filter(lag -> lag.path("topic_name").asText().equals(topic))
-                    .collect(Collectors.toMap(
-                            lag -> lag.path("partition_id").asInt(),
-                            lag -> lag.path("current_offset").asLong()));
-            ranges.forEach(range -> body.withArray("partitions")
-                    .addObject()
-                    .put("partition_id", range.partition())
-                    .put("offset", targetOffset(range, commits.getOrDefault(range.partition(), 0L))));
-        }
-        seek.run(api, GroupsCommand.path(group) + "/offsets:reset", body, "group", groups.listing);
+        List<OffsetReset.Partition> targets = time.isPresent() ? List.of() : targets(ranges, lags);
+        Function<List<Consent>, List<Move>> send = allow -> {
+            OffsetReset body = new OffsetReset(
+                    topic,
+                    time.isPresent() ? partition : Optional.empty(),
+                    time.map(TextNode::valueOf),
+                    Optional.empty(),
+                    targets, Optional.of(seek.dryRun),
+                    allow);
+            ApiCall call = ApiCall.json("POST", GroupsCommand.path(group) + "/offsets:reset", body);
+            return api.call(call.repeatable(), ConsumerGroupOffsetList.class).data();
+        };
+        seek.run(to.map(SeekOptions::allowedBy).orElse(List.of()), send, "group", groups.listing);
         if (lags.isEmpty()) {
             groups.listing.summarize(
                     (seek.dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
         } else if (seek.dryRun
-                && api.json(ApiCall.get(GroupsCommand.path(group)))
-                                .path("consumer_count")
-                                .asInt()
-                        > 0) {
+                && api.get(GroupsCommand.path(group), ConsumerGroup.class).consumerCount() > 0) {
             groups.listing.summarize("The group has members. They must stop before it can move.");
         }
+    }
+
+    private List<OffsetReset.Partition> targets(List<PartitionRange> ranges, Optional<ConsumerLagList> lags) {
+        Map<Integer, Long> commits = lags.stream()
+                .flatMap(list -> list.data().stream())
+                .filter(lag -> lag.topicName().equals(topic))
+                .collect(Collectors.toMap(ConsumerLag::partitionId, ConsumerLag::currentOffset));
+        return ranges.stream()
+                .map(range -> new OffsetReset.Partition(
+                        range.partition(), targetOffset(range, commits.getOrDefault(range.partition(), 0L))))
+                .toList();
     }
 
     private long targetOffset(PartitionRange range, long committed) {

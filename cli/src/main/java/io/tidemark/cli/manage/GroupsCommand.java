@@ -1,12 +1,16 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.wire.ConsumerBacklog;
+import io.tidemark.wire.ConsumerGroup;
+import io.tidemark.wire.ConsumerGroupList;
+import io.tidemark.wire.ConsumerList;
+import io.tidemark.wire.GroupConfigList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,7 @@ public final class GroupsCommand implements Runnable {
     public void run() {
         ApiClient api = connection.connect();
         try {
-            listing.print(api.list(GROUPS), "consumer_group_id", "state", "consumer_count");
+            listing.print(api.list(GROUPS, ConsumerGroupList.class), "consumer_group_id", "state", "consumer_count");
         } catch (ApiRefusal e) {
             throw e.status() == 404
                     ? new CommandFailure(
@@ -55,19 +59,20 @@ public final class GroupsCommand implements Runnable {
     @Command(description = "show the state and the members of a group")
     void describe(@Parameters(paramLabel = "GROUP") String group) {
         ApiClient api = connection.connect();
-        listing.print(List.of(api.json(ApiCall.get(path(group)))), "consumer_group_id", "state", "partition_assignor");
+        listing.print(
+                List.of(api.get(path(group), ConsumerGroup.class)), "consumer_group_id", "state", "partition_assignor");
         listing.note("");
-        listing.print(api.list(path(group) + "/consumers"), "consumer_id", "client_id", "host");
+        listing.print(api.list(path(group) + "/consumers", ConsumerList.class), "consumer_id", "client_id", "host");
     }
 
     @Command(description = "show how far a group is behind in each partition")
     void lag(@Parameters(paramLabel = "GROUP") String group) {
         ApiClient api = connection.connect();
-        List<JsonNode> lags = api.list(path(group) + "/backlog");
+        List<ConsumerBacklog.Partition> lags = api.list(path(group) + "/backlog", ConsumerBacklog.class);
         listing.print(lags, "topic_name", "partition_id", "current_offset", "log_end_offset", "lag", "client_id");
-        long total = lags.stream().mapToLong(lag -> lag.path("lag").asLong()).sum();
+        long total = lags.stream().mapToLong(ConsumerBacklog.Partition::lag).sum();
         long withoutCommit =
-                lags.stream().filter(lag -> lag.path("current_offset").isNull()).count();
+                lags.stream().filter(lag -> lag.currentOffset() == null).count();
         listing.note("The group is " + PartitionRange.count(total) + " behind."
                 + (withoutCommit == 0
                         ? ""
@@ -85,7 +90,7 @@ public final class GroupsCommand implements Runnable {
         String path = "/groups/" + ApiCall.encode(group);
         ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty()) {
-            listing.print(api.list(path + "/configs"), "name", "value", "is_default");
+            listing.print(api.list(path + "/configs", GroupConfigList.class), "name", "value", "is_default");
         } else {
             api.bytes(changes.callFor(path));
             listing.say("Changed the configs of " + group + ".");

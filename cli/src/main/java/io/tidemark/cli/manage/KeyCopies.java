@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiCall;
@@ -8,6 +7,9 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.DeadLetterNames;
+import io.tidemark.wire.Copies;
+import io.tidemark.wire.PartitionErasure;
+import io.tidemark.wire.TableErasure;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,15 +94,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     }
 
     private Candidates listCandidates() {
-        JsonNode copies = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/copies"));
-        return new Candidates(
-                names(copies.path("topics_with_table")),
-                names(copies.path("dead_letter_topics")),
-                copies.path("hidden_dead_letter_topics").asInt() > 0);
-    }
-
-    private static List<String> names(JsonNode list) {
-        return list.valueStream().map(JsonNode::asText).toList();
+        Copies copies = api.get(ApiCall.topicPath(topic) + "/copies", Copies.class);
+        return new Candidates(copies.topicsWithTable(), copies.deadLetterTopics(), copies.hiddenDeadLetterTopics() > 0);
     }
 
     private void visit(
@@ -169,15 +164,15 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     /** Call this after the erasure requests are stored. From then on, no record of the key becomes a dead letter. */
     Outcome erase(Consumer<String> report) {
         return walk(copy -> {
-            copy.partitions.forEach(
-                    partition -> send(copy.name, StrictJsonMapper.object().put("partition_id", partition)));
+            copy.partitions.forEach(partition ->
+                    send(copy.name, StrictJsonMapper.object().put("partition_id", partition), PartitionErasure.class));
             if (!copy.partitions.isEmpty()) {
                 report.accept("Maintenance removes the key's dead letters from " + copy.name + " too.");
             }
             if (copy.hasTable) {
                 ObjectNode body = StrictJsonMapper.object().put("table", true);
                 copy.origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
-                send(copy.name, body);
+                send(copy.name, body, TableErasure.class);
                 report.accept("The table of " + copy.name + " loses " + rowsOf(copy) + " in its next runs.");
             }
         });
@@ -210,9 +205,11 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     }
 
     /** A second erasure request does no harm, so it needs no idempotency key. */
-    JsonNode send(String name, ObjectNode body) {
+    <T extends Record> T send(String name, ObjectNode body, Class<T> response) {
         body.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
-        return api.json(ApiCall.json("POST", ApiCall.topicPath(name) + "/keys:erase", body)
-                .repeatable());
+        return api.call(
+                ApiCall.json("POST", ApiCall.topicPath(name) + "/keys:erase", body)
+                        .repeatable(),
+                response);
     }
 }

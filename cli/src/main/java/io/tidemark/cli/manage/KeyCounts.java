@@ -9,6 +9,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.manage.KeySearches.Found;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.PartitionData;
 import java.io.PrintWriter;
 import java.text.Normalizer;
 import java.util.Base64;
@@ -130,9 +131,11 @@ final class KeyCounts {
     }
 
     static boolean hasOrder(ApiClient api, String topic, int partition, long offset) {
-        return api.find(ApiCall.topicPath(topic) + "/partitions/" + partition).stream()
-                .flatMap(status -> status.at("/erasures/offsets").valueStream())
-                .anyMatch(ordered -> ordered.asLong() == offset);
+        return api.find(ApiCall.topicPath(topic) + "/partitions/" + partition, PartitionData.class)
+                .flatMap(PartitionData::erasures)
+                .flatMap(PartitionData.Erasures::offsets)
+                .orElse(List.of())
+                .contains(offset);
     }
 
     /**

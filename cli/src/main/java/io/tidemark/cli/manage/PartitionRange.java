@@ -1,7 +1,5 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
@@ -12,6 +10,11 @@ import io.tidemark.cli.client.TopicPages;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.client.page.Page;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.wire.Isolation;
+import io.tidemark.wire.OffsetsQuery;
+import io.tidemark.wire.OffsetsResults;
+import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.PartitionOffset;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -24,21 +27,20 @@ import java.util.stream.Collectors;
 record PartitionRange(String topic, int partition, long start, long end, DroppedOffsets dropped) {
     /** Returns the range of the chosen partition, or those of all partitions. */
     static List<PartitionRange> of(ApiClient api, String topic, Optional<Integer> partition) {
-        String path = ApiCall.topicPath(topic) + "/partitions";
         return partition
-                .map(number -> List.of(api.json(ApiCall.get(path + "/" + number))))
-                .orElseGet(() -> api.list(path))
+                .map(number -> List.of(api.partition(topic, number)))
+                .orElseGet(() -> api.partitions(topic))
                 .stream()
                 .map(status -> of(topic, status))
                 .toList();
     }
 
-    private static PartitionRange of(String topic, JsonNode status) {
+    private static PartitionRange of(String topic, PartitionData status) {
         return new PartitionRange(
                 topic,
-                status.path("partition_id").asInt(),
-                status.path("log_start_offset").asLong(),
-                status.path("high_watermark").asLong(),
+                status.partitionId(),
+                status.logStartOffset(),
+                status.highWatermark(),
                 TypedOffset.droppedIn(status));
     }
 
@@ -115,20 +117,15 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
     /** Leaves out what is refused. A request for one partition then gives the offset, or the exact error. */
     private static Map<Integer, Long> lookUpTogether(
             ApiClient api, String topic, List<PartitionRange> ranges, Instant time) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode asked = body.putArray("partitions");
-        ranges.forEach(
-                range -> asked.addObject().put("partition_id", range.partition).put("timestamp", time.toEpochMilli()));
+        OffsetsQuery body = OffsetsQuery.atTime(
+                Isolation.READ_UNCOMMITTED,
+                ranges.stream().map(PartitionRange::partition).toList(),
+                time.toEpochMilli());
         Map<Integer, Long> found = new HashMap<>();
         try {
-            api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/offsets:list", body)
-                            .repeatable())
-                    .path("data")
-                    .valueStream()
-                    .filter(answer -> answer.path("kafka_error_code").asInt() == 0)
-                    .forEach(answer -> found.put(
-                            answer.path("partition_id").asInt(),
-                            answer.path("offset").asLong()));
+            ApiCall call = ApiCall.json("POST", ApiCall.topicPath(topic) + "/offsets:list", body)
+                    .repeatable();
+            found.putAll(api.call(call, OffsetsResults.class).offsetsWithoutError());
         } catch (ApiRefusal e) {
             if (e.status() / 100 != 4) {
                 throw e;
@@ -138,10 +135,9 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
     }
 
     private long lookUp(ApiClient api, Instant time) {
-        return api.json(ApiCall.get(
-                        ApiCall.topicPath(topic) + "/partitions/" + partition + "/offset",
-                        Map.of("offset_type", "timestamp", "timestamp", time.toString())))
-                .path("offset")
-                .asLong();
+        ApiCall call = ApiCall.get(
+                ApiCall.topicPath(topic) + "/partitions/" + partition + "/offset",
+                Map.of("offset_type", "timestamp", "timestamp", time.toString()));
+        return api.call(call, PartitionOffset.class).offset();
     }
 }

@@ -1,36 +1,39 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Listing;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Waits for a subscription or a queue. */
 final class Polling {
     private Polling() {}
 
-    /** Asks again until an answer meets the condition, and returns that answer. */
-    static JsonNode until(ApiClient api, String path, JsonNode first, Predicate<JsonNode> condition)
+    /** Repeats a GET request until its response meets the condition, and returns that response. */
+    static <T extends Record> T until(ApiClient api, String path, Class<T> type, T first, Predicate<T> condition)
             throws InterruptedException {
-        JsonNode answer = first;
-        for (long pauseMs = 50; !condition.test(answer); pauseMs = Math.min(2 * pauseMs, 1_000)) {
+        T response = first;
+        for (long pauseMs = 50; !condition.test(response); pauseMs = Math.min(2 * pauseMs, 1_000)) {
             Thread.sleep(pauseMs);
-            answer = api.patient().json(ApiCall.get(path));
+            response = api.patient().get(path, type);
         }
-        return answer;
+        return response;
     }
 
-    /** @param part the JSON pointer of what was paused, in the answer to the pause */
-    static void untilLastCall(ApiClient api, String path, JsonNode paused, String part, Listing listing)
+    /** Whether the function of a subscription or a queue is paused, and whether a call may still be running. */
+    record Pause(boolean isPaused, boolean isCalling) {}
+
+    /** @param paused the response to the request for the pause */
+    static <T extends Record> void untilLastCall(
+            ApiClient api, String path, Class<T> type, T paused, Function<T, Pause> pauseOf, Listing listing)
             throws InterruptedException {
-        Predicate<JsonNode> isQuiet = answer -> !answer.at(part + "/is_calling").asBoolean();
-        if (!isQuiet.test(paused)) {
+        if (pauseOf.apply(paused).isCalling()) {
             listing.warn("Waiting for the calls that have begun. That takes at most six minutes.");
         }
-        JsonNode last = until(api, path, paused, isQuiet).at(part);
-        if (!last.path("state").asText().matches("PAUSED|DONE")) {
+        T last = until(
+                api, path, type, paused, response -> !pauseOf.apply(response).isCalling());
+        if (!pauseOf.apply(last).isPaused()) {
             throw new CommandFailure("Somebody has ended the pause meanwhile.");
         }
     }

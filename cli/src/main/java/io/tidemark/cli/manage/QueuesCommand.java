@@ -1,7 +1,6 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
@@ -10,9 +9,23 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.wire.AcknowledgementBatch;
+import io.tidemark.wire.AcknowledgementData;
+import io.tidemark.wire.AcknowledgementResult;
+import io.tidemark.wire.AcknowledgementResults;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.DeliveryList;
+import io.tidemark.wire.DeliveryQuery;
+import io.tidemark.wire.NewQueue;
+import io.tidemark.wire.NewQueueFunction;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.QueueFunctionData;
+import io.tidemark.wire.QueueList;
+import io.tidemark.wire.QueuePartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,25 +94,21 @@ public final class QueuesCommand implements Runnable {
         listing.print(read(api, topic), COLUMNS);
     }
 
-    static List<JsonNode> read(ApiClient api, Optional<String> topic) {
-        return api.list("/queues").stream()
-                .filter(queue ->
-                        topic.map(queue.path("topic_name").asText()::equals).orElse(true))
-                .map(queue -> pathOf(
-                        queue.path("topic_name").asText(),
-                        queue.path("group_id").asText()))
-                .flatMap(path -> api.find(path).stream())
+    static List<QueueData> read(ApiClient api, Optional<String> topic) {
+        return api.list("/queues", QueueList.class).stream()
+                .filter(queue -> topic.map(queue.topicName()::equals).orElse(true))
+                .flatMap(queue -> api.find(pathOf(queue.topicName(), queue.groupId()), QueueData.class).stream())
                 .toList();
     }
 
     @Command(aliases = "lag", description = "show a queue, and its lag in each partition")
     void describe(@Mixin Name name) {
-        JsonNode queue = connection.connect().json(ApiCall.get(name.path()));
+        QueueData queue = connection.connect().get(name.path(), QueueData.class);
         listing.print(List.of(queue), COLUMNS);
         if (listing.isTable()) {
             listing.note("");
             listing.print(
-                    queue.path("partitions").valueStream().toList(),
+                    queue.partitions(),
                     "partition_id",
                     "start_offset",
                     "lag",
@@ -108,19 +117,16 @@ public final class QueuesCommand implements Runnable {
                     "waiting",
                     "lag_seconds");
         }
-        JsonNode function = queue.path("function");
-        if (listing.isTable() && function.isObject()) {
+        QueueFunctionData function = queue.function();
+        if (listing.isTable() && function != null) {
             listing.note("");
             listing.print(List.of(function), "state", "function", "concurrency", "batch_size", "decode", "redrive_lag");
-            if (function.hasNonNull("last_error")) {
+            if (function.lastError() != null) {
                 listing.note("");
                 listing.print(List.of(function), "last_error_time", "last_error");
             }
         }
-        long dead = queue.path("partitions")
-                .valueStream()
-                .mapToLong(partition -> partition.path("dead").asLong())
-                .sum();
+        long dead = queue.partitions().stream().mapToLong(QueuePartition::dead).sum();
         if (dead > 0) {
             listing.note("Records that wait for their dead letter: " + dead
                     + ". If they stay, the dead-letter topic refuses them, and the log of the service says why.");
@@ -147,18 +153,16 @@ public final class QueuesCommand implements Runnable {
                                     "how long a released record waits, such as 30s; it doubles each time (default: 10s)")
                     Optional<Duration> retryBackoff,
             @Mixin ZoneOption times) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        start.ifPresent(text -> body.put("start", SeekTarget.start(text, times)));
-        deadLetters.ifPresent(value -> body.put("dead_letters", value));
-        retryBackoff.ifPresent(wait -> body.put("retry_backoff_ms", wait.toMillis()));
+        NewQueue body = new NewQueue(
+                start.map(text -> SeekTarget.start(text, times)), deadLetters, retryBackoff.map(Duration::toMillis));
         ApiClient api = connection.connect();
-        if (api.find(name.path()).isPresent()) {
+        if (api.exists(name.path())) {
             listing.say("The queue " + name.group + " exists, and was not changed. Move it with tidemark queues seek.");
             return;
         }
-        JsonNode queue = api.json(ApiCall.json("PUT", name.path(), body).repeatable());
-        listing.say("Created the queue " + name.group + ". Its lag is " + queue.path("lag") + ".");
-        long waitMs = queue.path("retry_backoff_ms").asLong();
+        QueueData queue = api.call(ApiCall.json("PUT", name.path(), body).repeatable(), QueueData.class);
+        listing.say("Created the queue " + name.group + ". Its lag is " + queue.lag() + ".");
+        long waitMs = queue.retryBackoffMs();
         if (waitMs == 0 && retryBackoff.isEmpty()) {
             listing.warn("The group has no wait after a failure. Check its share.isolation.level too.");
         }
@@ -197,12 +201,18 @@ public final class QueuesCommand implements Runnable {
                             description = "with --then: why they have failed, for their dead letters")
                     Optional<String> reason) {
         ApiClient api = connection.connect();
-        ObjectNode body =
-                JsonNodeFactory.instance.objectNode().put("limit", limit).put("max_wait_ms", maxWait.toMillis());
-        JsonNode answer = api.json(ApiCall.json("POST", name.path() + "/deliveries:receive", body));
-        JsonNode records = answer.path("data");
-        listing.print(
-                records.valueStream()
+        DeliveryQuery query = new DeliveryQuery(
+                List.of(),
+                Optional.empty(),
+                Optional.of(limit),
+                Optional.of(maxWait.toMillis()),
+                Optional.empty(),
+                Optional.empty());
+        DeliveryList received =
+                api.call(ApiCall.json("POST", name.path() + "/deliveries:receive", query), DeliveryList.class);
+        List<JsonNode> records = received.data();
+        listing.printTrees(
+                records.stream()
                         .map(record -> listing.isTable() ? asRow(record) : record)
                         .toList(),
                 "partition_id",
@@ -210,7 +220,7 @@ public final class QueuesCommand implements Runnable {
                 "delivery",
                 "key",
                 "value");
-        if (answer.path("full").asBoolean()) {
+        if (received.full()) {
             listing.note("The queue has more records, but a partition is at its limit of held and waiting ones.");
         }
         if (then.isPresent() && !records.isEmpty()) {
@@ -229,22 +239,21 @@ public final class QueuesCommand implements Runnable {
     }
 
     private static void acknowledge(
-            ApiClient api, Name name, JsonNode records, Outcome outcome, Optional<String> reason) {
-        if (outcome == Outcome.ACCEPT && records.valueStream().anyMatch(record -> record.has("too_large"))) {
+            ApiClient api, Name name, List<JsonNode> records, Outcome outcome, Optional<String> reason) {
+        if (outcome == Outcome.ACCEPT && records.stream().anyMatch(record -> record.has("too_large"))) {
             throw new CommandFailure("A record is too large for HTTP, and came without content. Nothing was accepted.");
         }
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode all = body.putArray("acknowledgements");
-        records.valueStream()
+        List<AcknowledgementData> all = records.stream()
                 .map(record -> record.path("lock").asText())
                 .distinct()
-                .map(lock -> all.addObject().put("lock", lock).put("type", outcome.name()))
-                .forEach(entry -> reason.ifPresent(text -> entry.put("reason", text)));
-        JsonNode answer = api.json(ApiCall.json("POST", name.path() + "/deliveries:acknowledge", body)
-                .repeatable());
-        if (answer.path("results")
-                .valueStream()
-                .anyMatch(result -> result.asText().equals("LOCK_LOST"))) {
+                .map(lock -> new AcknowledgementData(
+                        lock, AcknowledgementData.Type.valueOf(outcome.name()), Optional.empty(), reason))
+                .toList();
+        ApiCall call = ApiCall.json(
+                "POST", name.path() + "/deliveries:acknowledge", new AcknowledgementBatch(all, Optional.empty()));
+        if (api.call(call.repeatable(), AcknowledgementResults.class)
+                .results()
+                .contains(AcknowledgementResult.LOCK_LOST)) {
             throw new CommandFailure("The lock of some records has ended. They will be delivered again.");
         }
     }
@@ -255,8 +264,13 @@ public final class QueuesCommand implements Runnable {
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
             @Mixin SeekOptions seek) {
-        ObjectNode body = seek.bodyFor(time);
-        seek.run(connection.connect(), name.path() + ":seek", body, "queue", listing);
+        Function<List<Consent>, ApiCall> call = seek.callToTime(name.path(), time);
+        ApiClient api = connection.connect();
+        seek.run(
+                SeekOptions.allowedBy(time),
+                allow -> api.call(call.apply(allow), QueueData.class).moves(),
+                "queue",
+                listing);
     }
 
     @Command(name = "set-function", description = "let a queue call a function, or change the settings that you name")
@@ -284,20 +298,19 @@ public final class QueuesCommand implements Runnable {
                             description = "give the function JSON for keys and values that have a schema")
                     Optional<Boolean> decode) {
         ApiClient api = connection.connect();
-        ObjectNode body = api.json(ApiCall.get(name.path())).path("function") instanceof ObjectNode current
-                ? current.retain("function", "concurrency", "batch_size", "decode")
-                : JsonNodeFactory.instance.objectNode();
-        function.ifPresent(value -> body.put("function", value));
-        concurrency.ifPresent(value -> body.put("concurrency", value));
-        batchSize.ifPresent(value -> body.put("batch_size", value));
-        decode.ifPresent(value -> body.put("decode", value));
-        if (!body.has("function")) {
-            throw new CommandFailure("Name the function to call with --function.");
-        }
-        JsonNode queue =
-                api.json(ApiCall.json("PUT", name.path() + "/function", body).repeatable());
+        Optional<QueueFunctionData> current =
+                Optional.ofNullable(api.get(name.path(), QueueData.class).function());
+        NewQueueFunction body = new NewQueueFunction(
+                function.or(() -> current.map(QueueFunctionData::function))
+                        .orElseThrow(() -> new CommandFailure("Name the function to call with --function.")),
+                concurrency.or(() -> current.map(QueueFunctionData::concurrency)),
+                batchSize.or(() -> current.map(QueueFunctionData::batchSize)),
+                decode.or(() -> current.map(QueueFunctionData::decode)),
+                /* startPaused= */ false);
+        QueueData queue =
+                api.call(ApiCall.json("PUT", name.path() + "/function", body).repeatable(), QueueData.class);
         listing.say(
-                queue.at("/function/state").asText().equals("PAUSED")
+                pauseOf(queue).isPaused()
                         ? "The function of " + name.group + " is set, and stays paused until tidemark queues resume."
                         : "The queue " + name.group + " calls the function.");
     }
@@ -311,7 +324,8 @@ public final class QueuesCommand implements Runnable {
     @Command(description = "stop calling the function until resume; returns when the last call has ended")
     void pause(@Mixin Name name) throws InterruptedException {
         ApiClient api = connection.connect();
-        Polling.untilLastCall(api, name.path(), control(api, name, "pause"), "/function", listing);
+        Polling.untilLastCall(
+                api, name.path(), QueueData.class, control(api, name, "pause"), QueuesCommand::pauseOf, listing);
         listing.say("Paused the function of " + name.group + ".");
     }
 
@@ -323,20 +337,29 @@ public final class QueuesCommand implements Runnable {
 
     @Command(description = "send the dead letters of a queue to its function again")
     void redrive(@Mixin Name name) {
-        JsonNode queue = control(connection.connect(), name, "redrive");
+        QueueData queue = control(connection.connect(), name, "redrive");
         listing.say(
-                queue.path("warning")
-                        .asText(
-                                "Checking " + queue.path("dead_letter_topic").asText()
-                                        + ". The function gets only the letters from "
-                                        + queue.path("topic_name").asText()
+                queue.warning()
+                        .orElse(
+                                "Checking " + queue.deadLetterTopic() + ". The function gets only the letters from "
+                                        + queue.topicName()
                                         + " that no earlier redrive has sent, if there are any. tidemark queues describe shows the progress."));
         listing.say("A redrive closes no letter. They stay open for the queue " + name.group + " of "
-                + queue.path("dead_letter_topic").asText() + ", whose workers would handle them again.");
+                + queue.deadLetterTopic() + ", whose workers would handle them again.");
     }
 
-    private static JsonNode control(ApiClient api, Name name, String action) {
-        return api.json(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
+    private static QueueData control(ApiClient api, Name name, String action) {
+        return api.call(
+                ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()),
+                QueueData.class);
+    }
+
+    private static Polling.Pause pauseOf(QueueData queue) {
+        QueueFunctionData function = queue.function();
+        if (function == null) {
+            return new Polling.Pause(/* isPaused= */ false, /* isCalling= */ false);
+        }
+        return new Polling.Pause(function.state() == QueueFunctionData.State.PAUSED, function.isCalling());
     }
 
     @Command(description = "delete a queue; the records and the dead letters stay")

@@ -9,8 +9,12 @@ import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.wire.QuotaData;
+import io.tidemark.wire.QuotaList;
+import io.tidemark.wire.WireJson;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -117,7 +121,7 @@ public final class QuotasCommand implements Runnable {
         producer.ifPresent(rate -> body.put(PRODUCER, rate));
         consumer.ifPresent(rate -> body.put(CONSUMER, rate));
         ApiClient api = connection.connect();
-        ask(api, ApiCall.json("POST", "/quotas:alter", body));
+        alter(api, body);
         find(api, body).ifPresentOrElse(this::print, () -> listing.say("Set the quota."));
     }
 
@@ -131,22 +135,25 @@ public final class QuotasCommand implements Runnable {
                 producer == consumer ? List.of(PRODUCER, CONSUMER) : List.of(producer ? PRODUCER : CONSUMER);
         ApiClient api = connection.connect();
         if (find(api, body)
-                .filter(found ->
-                        found.stream().noneMatch(quota -> rates.stream().anyMatch(quota::hasNonNull)))
+                .filter(found -> found.stream()
+                        .map(WireJson::tree)
+                        .noneMatch(quota -> rates.stream().anyMatch(quota::hasNonNull)))
                 .isPresent()) {
             throw new CommandFailure("There is no such quota. `tidemark quotas list` shows them.");
         }
         rates.forEach(body::putNull);
-        ask(api, ApiCall.json("POST", "/quotas:alter", body));
+        alter(api, body);
         listing.say("Removed the quota.");
     }
 
     /** Returns empty if the user may not list quotas. */
-    private static Optional<List<JsonNode>> find(ApiClient api, JsonNode entity) {
+    private static Optional<List<QuotaData>> find(ApiClient api, JsonNode entity) {
         try {
             return Optional.of(all(api).stream()
-                    .filter(quota -> quota.path(USER).equals(entity.path(USER))
-                            && quota.path(CLIENT_ID).equals(entity.path(CLIENT_ID)))
+                    .filter(quota -> Objects.equals(
+                                    quota.userName(), entity.path(USER).textValue())
+                            && Objects.equals(
+                                    quota.clientId(), entity.path(CLIENT_ID).textValue()))
                     .toList());
         } catch (ApiRefusal e) {
             if (e.status() == 403) {
@@ -156,13 +163,18 @@ public final class QuotasCommand implements Runnable {
         }
     }
 
-    private static List<JsonNode> all(ApiClient api) {
-        return ask(api, ApiCall.get("/quotas")).path("data").valueStream().toList();
+    private static List<QuotaData> all(ApiClient api) {
+        return api.parse(ask(api, ApiCall.get("/quotas")), QuotaList.class).data();
     }
 
-    private static JsonNode ask(ApiClient api, ApiCall call) {
+    /** The body is a tree, because a null rate removes that rate and an absent one keeps it. */
+    private static void alter(ApiClient api, ObjectNode body) {
+        ask(api, ApiCall.json("POST", "/quotas:alter", body));
+    }
+
+    private static byte[] ask(ApiClient api, ApiCall call) {
         try {
-            return api.json(call.repeatable());
+            return api.bytes(call.repeatable());
         } catch (ApiRefusal e) {
             throw e.status() != 404
                     ? e
@@ -171,14 +183,23 @@ public final class QuotasCommand implements Runnable {
         }
     }
 
-    private void print(List<JsonNode> quotas) {
-        for (JsonNode quota : quotas) {
-            for (String field : List.of(USER, CLIENT_ID)) {
-                if (listing.isTable() && "".equals(quota.path(field).textValue())) {
-                    ((ObjectNode) quota).put(field, "*");
-                }
-            }
-        }
-        listing.print(quotas, USER, CLIENT_ID, PRODUCER, CONSUMER);
+    private void print(List<QuotaData> quotas) {
+        listing.print(
+                listing.isTable()
+                        ? quotas.stream().map(QuotasCommand::withStars).toList()
+                        : quotas,
+                USER,
+                CLIENT_ID,
+                PRODUCER,
+                CONSUMER);
+    }
+
+    /** Shows the empty name of a default as the user types it. */
+    private static QuotaData withStars(QuotaData quota) {
+        return new QuotaData(
+                "".equals(quota.userName()) ? "*" : quota.userName(),
+                "".equals(quota.clientId()) ? "*" : quota.clientId(),
+                quota.producerByteRate(),
+                quota.consumerByteRate());
     }
 }

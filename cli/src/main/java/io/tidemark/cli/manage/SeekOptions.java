@@ -1,23 +1,25 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.json.Consent;
 import io.tidemark.cli.client.ApiCall;
-import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.common.ErrorName;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.Move;
+import io.tidemark.wire.Seek;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the seeks of groups, subscriptions and queues share: the dry run, the consent and the report. A mixin. */
 final class SeekOptions {
+    private static final List<Consent> SKIP = List.of(Consent.SKIP_RECORDS);
+
     @Option(names = "--dry-run", description = "only print what would be skipped and read again")
     boolean dryRun;
 
@@ -27,42 +29,42 @@ final class SeekOptions {
     @Mixin
     ZoneOption times = new ZoneOption();
 
-    /** Returns the body of a seek to this time. The word "latest" is itself the consent to skip all records. */
-    ObjectNode bodyFor(String typed) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode().put("timestamp", SeekTarget.of(typed, times));
-        return typed.matches(TypedOffset.END_WORDS) ? allowed(body) : body;
+    /** Parses the time now, and returns the call that seeks a subscription or a queue to it with a list {@code allow}. */
+    Function<List<Consent>, ApiCall> callToTime(String path, String typed) {
+        String time = SeekTarget.of(typed, times);
+        return allow -> ApiCall.json("POST", path + ":seek", Seek.toTime(time, dryRun, allow))
+                .repeatable();
     }
 
-    private static ObjectNode allowed(ObjectNode body) {
-        body.putArray("allow").add(Consent.SKIP_RECORDS.word());
-        return body;
+    /** Returns the list {@code allow} for a seek to this time. The word "latest" itself confirms skipping all records. */
+    static List<Consent> allowedBy(String typed) {
+        return typed.matches(TypedOffset.END_WORDS) ? SKIP : List.of();
     }
 
-    /** The request names no distance, so it can be repeated. */
-    void run(ApiClient api, String path, ObjectNode body, String noun, Listing listing) {
-        JsonNode answer;
+    /**
+     * Sends a seek, and reports its effect. The request names no distance, so it can be repeated.
+     *
+     * @param send sends the request with this list {@code allow}
+     */
+    void run(List<Consent> allowed, Function<List<Consent>, List<Move>> send, String noun, Listing listing) {
+        List<Move> moves;
         try {
-            answer = api.json(ApiCall.json("POST", path, body.put("validate_only", dryRun))
-                    .repeatable());
+            moves = send.apply(allowed);
         } catch (ApiRefusal e) {
             if (!e.body().path("error_name").asText().equals(ErrorName.CONSENT_NEEDED.name())) {
                 throw e;
             }
             confirmation.requireConsent(e.body().at("/needs/0/reason").asText(), "Move the " + noun + "?");
-            answer = api.json(ApiCall.json("POST", path, allowed(body)).repeatable());
+            moves = send.apply(SKIP);
         }
-        List<JsonNode> moves = answer.path(answer.has("moves") ? "moves" : "data")
-                .valueStream()
-                .toList();
         listing.print(moves, "topic_name", "partition_id", "offset", "previous_offset", "skipped", "read_again");
-        listing.summarize((dryRun
-                        ? "The %s would skip %s and read %s again. Nothing was changed."
-                        : "The %s skips %s and reads %s again.")
-                .formatted(noun, count(moves, "skipped"), count(moves, "read_again")));
+        String summary = dryRun
+                ? "The %s would skip %s and read %s again. Nothing was changed."
+                : "The %s skips %s and reads %s again.";
+        listing.summarize(summary.formatted(noun, count(moves, Move::skipped), count(moves, Move::readAgain)));
     }
 
-    private static String count(List<JsonNode> moves, String field) {
-        return PartitionRange.count(
-                moves.stream().mapToLong(move -> move.path(field).asLong()).sum());
+    private static String count(List<Move> moves, ToLongFunction<Move> field) {
+        return PartitionRange.count(moves.stream().mapToLong(field).sum());
     }
 }

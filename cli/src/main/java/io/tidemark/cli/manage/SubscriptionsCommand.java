@@ -14,14 +14,24 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReplayOptions;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.DeadLetterNames;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionList;
+import io.tidemark.wire.SubscriptionProgress;
+import io.tidemark.wire.SubscriptionSettings;
+import io.tidemark.wire.SubscriptionState;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.TopicList;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -99,23 +109,29 @@ public final class SubscriptionsCommand implements Runnable {
                 description = "how long to wait for a full batch, such as 500 or 5s")
         Optional<Duration> batchWindow = Optional.empty();
 
-        ObjectNode putInto(ObjectNode body) {
-            filters.ifPresent(value -> body.set("filters", patterns(value)));
-            batchWindow.ifPresent(value -> body.put("batch_window_ms", value.toMillis()));
-            function.ifPresent(value -> body.put("function", value));
-            batchSize.ifPresent(value -> body.put("batch_size", value));
-            tries.ifPresent(value -> body.put("tries", value));
-            deadLetters.ifPresent(value -> body.put("dead_letters", value));
-            decode.ifPresent(value -> body.put("decode", value));
-            return body;
+        /** Returns these options, with the current settings for those that the user has left out. */
+        SubscriptionSettings over(Optional<SubscriptionData> current, Optional<String> start) {
+            return new SubscriptionSettings(
+                    function.or(() -> current.map(SubscriptionData::function))
+                            .orElseThrow(() -> new CommandFailure("Name the function to call with --function.")),
+                    start,
+                    batchSize.or(() -> current.map(SubscriptionData::batchSize)),
+                    tries.or(() -> current.map(SubscriptionData::tries)),
+                    deadLetters.or(() -> current.map(SubscriptionData::deadLetters)),
+                    decode.or(() -> current.map(SubscriptionData::decode)),
+                    filters.map(Settings::patterns)
+                            .or(() -> current.map(SubscriptionData::filters))
+                            .orElse(List.of()),
+                    batchWindow.map(Duration::toMillis).or(() -> current.map(now -> (long) now.batchWindowMs())),
+                    /* startPaused= */ false);
         }
 
-        private static JsonNode patterns(String text) {
+        private static List<JsonNode> patterns(String text) {
             if (!StrictJsonMapper.isJson(text, 1) || !text.strip().startsWith("[")) {
                 throw new CommandFailure(
                         "--filters must be a JSON list, such as '[{\"value\":{\"type\":[\"paid\"]}}]'.");
             }
-            return StrictJsonMapper.read(text);
+            return StrictJsonMapper.read(text).valueStream().toList();
         }
     }
 
@@ -128,43 +144,44 @@ public final class SubscriptionsCommand implements Runnable {
     void list(@Parameters(paramLabel = "TOPIC", arity = "0..1") Optional<String> topic) {
         ApiClient api = connection.connect();
         List<String> topics = topic.map(List::of)
-                .orElseGet(() -> api.list("/topics").stream()
-                        .map(found -> found.path("topic_name").asText())
+                .orElseGet(() -> api.list("/topics", TopicList.class).stream()
+                        .map(TopicData::topicName)
                         .toList());
-        List<JsonNode> subscriptions = topics.stream()
+        List<SubscriptionData> subscriptions = topics.stream()
                 .map(name -> ApiCall.topicPath(name) + "/subscriptions")
-                .flatMap(path -> (topic.isPresent() ? api.list(path) : api.listIfAllowed(path)).stream())
-                .map(SubscriptionsCommand::withLag)
+                .flatMap(path -> (topic.isPresent()
+                                ? api.list(path, SubscriptionList.class)
+                                : api.listIfAllowed(path, SubscriptionList.class))
+                        .stream())
                 .toList();
-        listing.print(subscriptions, COLUMNS);
+        listing.printTrees(
+                subscriptions.stream().map(SubscriptionsCommand::withLag).toList(), COLUMNS);
         subscriptions.forEach(this::noteWhyItWaits);
     }
 
-    private void noteWhyItWaits(JsonNode subscription) {
-        String names = subscription.path("topic_name").asText() + " "
-                + subscription.path("subscription_name").asText() + ": ";
-        if (subscription.has("reason")) {
-            listing.note(names + subscription.path("reason").asText());
-        }
-        if (subscription.at("/redrive/state").asText().equals("WAITING")) {
-            listing.note(names + "Its redrive waits: "
-                    + subscription.at("/redrive/last_error").asText());
-        }
+    private void noteWhyItWaits(SubscriptionData subscription) {
+        String names = subscription.topicName() + " " + subscription.subscriptionName() + ": ";
+        subscription.reason().ifPresent(reason -> listing.note(names + reason));
+        subscription
+                .redrive()
+                .filter(redrive -> redrive.state() == SubscriptionState.WAITING)
+                .ifPresent(redrive -> listing.note(names + "Its redrive waits: " + redrive.lastError()));
     }
 
-    private void noteDeadLetters(JsonNode subscription) {
-        long pending = subscription.path("pending_dead_letters").asLong();
+    private void noteDeadLetters(SubscriptionData subscription) {
+        long pending = subscription.pendingDeadLetters().orElse(0L);
         if (pending > 0) {
             listing.note("Dead letters that are not redriven yet: " + pending);
         }
-        long left = subscription.at("/redrive/lag").asLong();
-        if (left > 0) {
-            listing.note("Redrive: " + subscription.at("/redrive/state").asText() + ", " + left + " left");
-        }
+        subscription
+                .redrive()
+                .filter(redrive -> redrive.lag() > 0)
+                .ifPresent(redrive -> listing.note("Redrive: " + redrive.state() + ", " + redrive.lag() + " left"));
     }
 
-    private void noteHeldBack(JsonNode subscription) {
-        long offsets = subscription.at("/replay/held_back").asLong();
+    private void noteHeldBack(SubscriptionData subscription) {
+        long offsets =
+                subscription.replay().map(SubscriptionData.Replay::heldBack).orElse(0L);
         if (offsets > 0) {
             listing.warn("The replay waits for an open transaction, and then also sends the records that it holds"
                     + " back. Offsets that are held back: " + offsets + ".");
@@ -173,9 +190,9 @@ public final class SubscriptionsCommand implements Runnable {
 
     @Command(aliases = "lag", description = "show a subscription, and its lag in each partition")
     void describe(@Mixin Name name) {
-        JsonNode subscription = withLag(connection.connect().json(ApiCall.get(name.path())));
-        listing.print(
-                List.of(subscription),
+        SubscriptionData subscription = connection.connect().get(name.path(), SubscriptionData.class);
+        listing.printTrees(
+                List.of(withLag(subscription)),
                 "state",
                 "lag",
                 "function",
@@ -184,24 +201,26 @@ public final class SubscriptionsCommand implements Runnable {
                 "tries",
                 "dead_letters",
                 "decode");
-        subscription.path("filters").forEach(pattern -> listing.note("Filter: " + pattern));
-        subscription
-                .optional("replay")
-                .ifPresent(replay -> listing.note("Replay from "
-                        + subscription.path("start").asText()
-                        + (replay.hasNonNull("to")
-                                ? " to "
-                                        + Instant.ofEpochMilli(replay.path("to").asLong())
-                                : "") + " " + replay.path("conditions").asText()));
+        subscription.filters().forEach(pattern -> listing.note("Filter: " + pattern));
+        subscription.replay().ifPresent(replay -> {
+            String end = replay.to() == null ? "" : " to " + Instant.ofEpochMilli(replay.to());
+            listing.note("Replay from " + subscription.start() + end + " " + replay.conditions());
+        });
         noteHeldBack(subscription);
         noteDeadLetters(subscription);
         noteWhyItWaits(subscription);
         if (listing.isTable()) {
-            List<JsonNode> partitions = new ArrayList<>();
-            subscription.path("partitions").forEach(partitions::add);
+
             listing.note("");
             listing.print(
-                    partitions, "partition_id", "state", "next_offset", "lag", "lag_seconds", "retry_at", "last_error");
+                    subscription.partitions(),
+                    "partition_id",
+                    "state",
+                    "next_offset",
+                    "lag",
+                    "lag_seconds",
+                    "retry_at",
+                    "last_error");
         }
     }
 
@@ -212,13 +231,9 @@ public final class SubscriptionsCommand implements Runnable {
             @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
                     Optional<String> start,
             @Mixin ZoneOption times) {
-        if (settings.function.isEmpty()) {
-            throw new CommandFailure("Name the function to call with --function.");
-        }
-        ObjectNode body = settings.putInto(JsonNodeFactory.instance.objectNode());
-        start.ifPresent(text -> body.put("start", SeekTarget.start(text, times)));
+        SubscriptionSettings body = settings.over(Optional.empty(), start.map(text -> SeekTarget.start(text, times)));
         ApiClient api = connection.connect();
-        if (api.find(name.path()).isPresent()) {
+        if (api.exists(name.path())) {
             throw new CommandFailure(
                     "The subscription " + name.name + " exists. Change it with tidemark subscriptions configure"
                             + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
@@ -230,17 +245,9 @@ public final class SubscriptionsCommand implements Runnable {
     @Command(description = "change the settings of a subscription")
     void configure(@Mixin Name name, @Mixin Settings settings) {
         ApiClient api = connection.connect();
-        ObjectNode current = ((ObjectNode) api.json(ApiCall.get(name.path())))
-                .retain(
-                        "function",
-                        "start",
-                        "batch_size",
-                        "tries",
-                        "dead_letters",
-                        "decode",
-                        "filters",
-                        "batch_window_ms");
-        api.bytes(ApiCall.json("PUT", name.path(), settings.putInto(current)).repeatable());
+        SubscriptionData current = api.get(name.path(), SubscriptionData.class);
+        SubscriptionSettings body = settings.over(Optional.of(current), Optional.of(current.start()));
+        api.bytes(ApiCall.json("PUT", name.path(), body).repeatable());
         listing.say("Changed the subscription " + name.name + ".");
     }
 
@@ -250,14 +257,25 @@ public final class SubscriptionsCommand implements Runnable {
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
             @Mixin SeekOptions seek) {
-        ObjectNode body = seek.bodyFor(time);
-        seek.run(connection.connect(), name.path() + ":seek", body, "subscription", listing);
+        Function<List<Consent>, ApiCall> call = seek.callToTime(name.path(), time);
+        ApiClient api = connection.connect();
+        seek.run(
+                SeekOptions.allowedBy(time),
+                allow -> api.call(call.apply(allow), SubscriptionData.class).moves(),
+                "subscription",
+                listing);
     }
 
     @Command(description = "stop calling the function; returns when the last call has ended")
     void pause(@Mixin Name name) throws InterruptedException {
         ApiClient api = connection.connect();
-        Polling.untilLastCall(api, name.path(), post(api, name, "pause"), "", listing);
+        Polling.untilLastCall(
+                api,
+                name.path(),
+                SubscriptionData.class,
+                post(api, name, "pause"),
+                SubscriptionsCommand::pauseOf,
+                listing);
         listing.say("Paused the subscription " + name.name + ".");
     }
 
@@ -291,41 +309,43 @@ public final class SubscriptionsCommand implements Runnable {
         fields.forEach((field, text) ->
                 body.set(field, field.equals("filters") ? StrictJsonMapper.read(text) : body.textNode(text)));
         // A repetition could come after the end of the replay, and would then start a second one.
-        JsonNode replay = api.json(ApiCall.json("POST", name.path() + ":replay", body));
-        if (replay.path("state").asText().equals("PAUSED")) {
-            String names = name.topic + " " + replay.path("subscription_name").asText();
+        SubscriptionData replay = api.call(ApiCall.json("POST", name.path() + ":replay", body), SubscriptionData.class);
+        if (replay.state() == SubscriptionState.PAUSED) {
+            String names = name.topic + " " + replay.subscriptionName();
             throw new CommandFailure("This replay already exists, and is paused. `tidemark subscriptions resume "
                     + names + "` continues it. To restart it, first run `tidemark subscriptions delete " + names
                     + "`.");
         }
         listing.say("Replaying " + PartitionRange.count(count.records())
-                + (replay.path("filters").isEmpty() ? "" : ", or those of them that pass the filters,")
-                + " as the subscription " + replay.path("subscription_name").asText() + ".");
+                + (replay.filters().isEmpty() ? "" : ", or those of them that pass the filters,")
+                + " as the subscription " + replay.subscriptionName() + ".");
         noteHeldBack(replay);
         if (waits) {
             awaitEnd(api, name, replay);
         }
     }
 
-    private void awaitEnd(ApiClient api, Name owner, JsonNode replay) throws InterruptedException {
+    private void awaitEnd(ApiClient api, Name owner, SubscriptionData replay) throws InterruptedException {
         Set<String> told = new HashSet<>(Set.of("ACTIVE", "DONE"));
-        JsonNode done = Polling.until(api, owner.path() + "-replay", replay, now -> {
-            if (!now.at("/replay/mark").equals(replay.at("/replay/mark"))) {
+        Optional<Long> mark = replay.replay().map(SubscriptionData.Replay::mark);
+        SubscriptionData done = Polling.until(api, owner.path() + "-replay", SubscriptionData.class, replay, now -> {
+            if (!now.replay().map(SubscriptionData.Replay::mark).equals(mark)) {
                 throw new CommandFailure("Another replay has replaced this one, so its result is unknown.");
             }
-            String state = now.path("state").asText();
-            if (told.add(state + now.path("reason").asText())) {
-                listing.warn(
-                        ("The replay is " + state + ". " + now.path("reason").asText()).strip());
+            String reason = now.reason().orElse("");
+            if (told.add(now.state() + reason)) {
+                listing.warn(("The replay is " + now.state() + ". " + reason).strip());
             }
-            return state.equals("DONE");
+            return now.state() == SubscriptionState.DONE;
         });
-        if (sum(done, "dead_letters") + sum(done, "skipped") > 0) {
+        long deadLetters = sum(done, SubscriptionProgress::deadLetters);
+        long skipped = sum(done, SubscriptionProgress::skipped);
+        if (deadLetters + skipped > 0) {
             throw new CommandFailure("The replay has ended, but has left records out. New dead letters in "
-                    + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + sum(done, "dead_letters")
-                    + ". Offsets that were deleted first: " + sum(done, "skipped") + ".");
+                    + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + deadLetters
+                    + ". Offsets that were deleted first: " + skipped + ".");
         }
-        long handled = done.at("/replay/handled").asLong();
+        long handled = done.replay().orElseThrow().handled();
         if (handled == 0) {
             throw new CommandFailure(
                     "The replay has sent no record. The filters of " + owner.name + " or an erasure left all out.");
@@ -344,21 +364,26 @@ public final class SubscriptionsCommand implements Runnable {
     }
 
     private void act(Name name, String action, String done) {
-        JsonNode answer = post(connection.connect(), name, action);
-        listing.say(answer.path("warning").asText(done + " the subscription " + name.name + "."));
+        SubscriptionData subscription = post(connection.connect(), name, action);
+        listing.say(subscription.warning().orElse(done + " the subscription " + name.name + "."));
     }
 
-    private static JsonNode post(ApiClient api, Name name, String action) {
-        return api.json(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
+    private static SubscriptionData post(ApiClient api, Name name, String action) {
+        return api.call(
+                new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false), SubscriptionData.class);
     }
 
-    private static JsonNode withLag(JsonNode subscription) {
-        return ((ObjectNode) subscription).put("lag", sum(subscription, "lag"));
+    private static Polling.Pause pauseOf(SubscriptionData subscription) {
+        boolean isPaused =
+                subscription.state() == SubscriptionState.PAUSED || subscription.state() == SubscriptionState.DONE;
+        return new Polling.Pause(isPaused, subscription.isCalling().orElse(false));
     }
 
-    private static long sum(JsonNode subscription, String field) {
-        return subscription.path("partitions").findValues(field).stream()
-                .mapToLong(JsonNode::asLong)
-                .sum();
+    private static JsonNode withLag(SubscriptionData subscription) {
+        return WireJson.tree(subscription).put("lag", sum(subscription, SubscriptionProgress::lag));
+    }
+
+    private static long sum(SubscriptionData subscription, ToLongFunction<SubscriptionProgress> field) {
+        return subscription.partitions().stream().mapToLong(field).sum();
     }
 }

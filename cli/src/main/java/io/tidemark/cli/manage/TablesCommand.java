@@ -10,6 +10,9 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.wire.TableData;
+import io.tidemark.wire.TableList;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,25 +56,30 @@ public final class TablesCommand implements Runnable {
     @Command(name = "list", description = "list the tables (default)")
     public void run() {
         listing.print(
-                connection.connect().list("/tables"), "topic_name", "state", "lag", "metadata_location", "last_error");
+                connection.connect().list("/tables", TableList.class),
+                "topic_name",
+                "state",
+                "lag",
+                "metadata_location",
+                "last_error");
     }
 
     @Command(description = "show a table with its columns, and how to open it in DuckDB")
     void describe(@Parameters(paramLabel = "TOPIC") String topic) {
-        JsonNode table = connection.connect().json(ApiCall.get(path(topic)));
+        TableData table = connection.connect().get(path(topic), TableData.class);
         listing.print(List.of(table), "table_name", "state", "lag", "missed_offsets", "metadata_location");
         if (!listing.isTable()) {
             return;
         }
         List<JsonNode> columns = new ArrayList<>();
-        table.path("columns").forEach(columns::add);
-        table.path("derived_columns").forEach(columns::add);
+        table.columns().forEach(column -> columns.add(WireJson.tree(column)));
+        table.derivedColumns().forEach(column -> columns.add(WireJson.tree(column)));
         if (!columns.isEmpty()) {
             listing.note("");
-            listing.print(columns, "name", "type", "path");
+            listing.printTrees(columns, "name", "type", "path");
         }
         listing.note("");
-        int held = table.path("held_partitions").asInt();
+        int held = table.heldPartitions();
         if (held > 0) {
             listing.note("Data is held: retention or compaction waits for this table in " + held
                     + (held == 1 ? " partition" : " partitions") + ", at most for " + TopicConfig.TABLE_MAX_HOLD_MS
@@ -79,13 +87,13 @@ public final class TablesCommand implements Runnable {
         }
         if (!refused(table).isEmpty()) {
             listing.note("Spark refuses these columns: " + refused(table) + ". "
-                    + (isRepairing(table)
+                    + (table.repairing()
                             ? "A repair is replacing them."
                             : "To replace them: tidemark tables repair " + topic));
         }
         rowsWithError(table).ifPresent(listing::note);
-        if (!error(table).isEmpty()) {
-            listing.note("Last error: " + error(table));
+        if (!table.lastError().isEmpty()) {
+            listing.note("Last error: " + table.lastError());
         }
         listing.note(exists(table) ? howToOpen(table) : "The table is not created yet. " + WHO_COPIES);
     }
@@ -119,7 +127,7 @@ public final class TablesCommand implements Runnable {
                     "stop copying, and keep the rows; asks if retention or compaction can then delete records that the table lacks")
     void pause(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
-        api.json(ApiCall.get(path(topic))); // fails if there is no table
+        api.bytes(ApiCall.get(path(topic))); // fails if there is no table
         new ConsentedChanges(api, topic)
                 .configure(
                         new ConfigChanges(Map.of(TopicConfig.TABLE_ENABLE, "false"), List.of()),
@@ -132,91 +140,90 @@ public final class TablesCommand implements Runnable {
         Duration timeout = patience.timeout;
         ApiClient api = connection.connect();
         Instant end = Instant.now().plus(timeout);
-        JsonNode table = api.json(ApiCall.get(path(topic)));
-        JsonNode goal = table.path("end_offsets");
+        TableData table = api.get(path(topic), TableData.class);
+        List<Long> goal = table.endOffsets();
         while (!exists(table) || !hasReached(table, goal)) {
-            String state = table.path("state").asText();
-            if (!state.equals("ACTIVE")) {
+            if (table.state() != TableData.State.ACTIVE) {
                 throw new CommandFailure(
-                        ("Nothing is copied, because the table is " + state + ". " + error(table)).strip());
+                        ("Nothing is copied, because the table is " + table.state() + ". " + table.lastError())
+                                .strip());
             }
             if (Instant.now().isAfter(end)) {
                 throw new CommandFailure("The table is still behind after " + timeout.toSeconds() + " s. "
-                        + (error(table).isEmpty() ? WHO_COPIES : "Last error: " + error(table)));
+                        + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
-            table = api.json(ApiCall.get(path(topic)));
-            goal = goal.isEmpty() ? table.path("end_offsets") : goal;
+            table = api.get(path(topic), TableData.class);
+            if (goal.isEmpty()) {
+                goal = table.endOffsets();
+            }
         }
-        if (!error(table).isEmpty()) {
-            throw new CommandFailure("The table has caught up, but its last run has failed: " + error(table));
+        if (!table.lastError().isEmpty()) {
+            throw new CommandFailure("The table has caught up, but its last run has failed: " + table.lastError());
         }
-        long missed = table.path("missed_offsets").asLong();
+        long missed = table.missedOffsets();
         String content = missed == 0
                 ? "The table has all records. "
                 : "The table has caught up. Offsets that were deleted before a run copied them: " + missed + ". ";
         listing.say(content + rowsWithError(table).map(note -> note + " ").orElse("") + howToOpen(table));
     }
 
-    private static Optional<String> rowsWithError(JsonNode table) {
-        return Optional.of(table.path("rows_with_error").asLong())
+    private static Optional<String> rowsWithError(TableData table) {
+        return Optional.of(table.rowsWithError())
                 .filter(rows -> rows > 0)
                 .map(rows -> "Rows with a value that does not fit: " + rows + ". The column kafka_error says why.");
     }
 
     /** There are no offsets if a partition cannot be read. */
-    private static boolean hasReached(JsonNode table, JsonNode goal) {
-        JsonNode next = table.path("next_offsets");
-        return table.path("lag").asText().equals("0")
-                || (!goal.isEmpty()
-                        && IntStream.range(0, goal.size())
-                                .allMatch(partition -> next.path(partition).asLong(-1)
-                                        >= goal.path(partition).asLong()));
+    private static boolean hasReached(TableData table, List<Long> goal) {
+        if (table.lag() != null && table.lag() == 0) {
+            return true;
+        }
+        List<Long> next = table.nextOffsets();
+        return !goal.isEmpty()
+                && next.size() >= goal.size()
+                && IntStream.range(0, goal.size()).allMatch(partition -> next.get(partition) >= goal.get(partition));
     }
 
     @Command(description = "replace the columns that Spark refuses, and keep their values")
     void repair(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Patience patience) throws InterruptedException {
         ApiClient api = connection.connect();
         Instant end = Instant.now().plus(patience.timeout);
-        JsonNode before = api.json(ApiCall.get(path(topic)));
+        TableData before = api.get(path(topic), TableData.class);
         api.bytes(new ApiCall("POST", path(topic) + ":repair", Map.of(), Bytes.EMPTY, /* isRepeatable= */ true));
-        JsonNode table = api.json(ApiCall.get(path(topic)));
-        while (isRepairing(table)) {
+        TableData table = api.get(path(topic), TableData.class);
+        while (table.repairing()) {
             if (Instant.now().isAfter(end)) {
                 throw new CommandFailure(
                         "The repair is not finished after " + patience.timeout.toSeconds() + " s. Runs go on with it. "
-                                + (error(table).isEmpty() ? WHO_COPIES : "Last error: " + error(table)));
+                                + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
-            table = api.json(ApiCall.get(path(topic)));
+            table = api.get(path(topic), TableData.class);
         }
         sayNewNames(before, table);
         if (!refused(table).isEmpty()) {
-            throw new CommandFailure(("Spark still refuses " + refused(table) + ". " + error(table)).strip());
+            throw new CommandFailure(("Spark still refuses " + refused(table) + ". " + table.lastError()).strip());
         }
         listing.say("The table of " + topic + " has no column that Spark refuses.");
     }
 
     /** A reserved name gets an underscore, and a number if another column has that name. */
-    private void sayNewNames(JsonNode before, JsonNode after) {
-        List<String> added = new ArrayList<>(after.path("derived_columns").findValuesAsText("name"));
-        added.removeAll(before.path("derived_columns").findValuesAsText("name"));
-        for (String old : before.path("refused_columns").findValuesAsText("name")) {
+    private void sayNewNames(TableData before, TableData after) {
+        List<String> added = new ArrayList<>();
+        after.derivedColumns().forEach(column -> added.add(column.name()));
+        before.derivedColumns().forEach(column -> added.remove(column.name()));
+        for (TableData.RefusedColumn refused : before.refusedColumns()) {
+            String old = refused.name();
             added.stream()
                     .filter(name -> name.matches(Pattern.quote(old) + "_(__\\d+)?"))
                     .forEach(name -> listing.say("Renamed " + old + " to " + name + "."));
         }
     }
 
-    private static boolean isRepairing(JsonNode table) {
-        return table.path("repairing").asBoolean();
-    }
-
-    private static String refused(JsonNode table) {
-        return table.path("refused_columns")
-                .valueStream()
-                .map(column -> column.path("name").asText()
-                        + (column.path("reason").asText().equals("TIME") ? " (type time)" : " (reserved name)"))
+    private static String refused(TableData table) {
+        return table.refusedColumns().stream()
+                .map(column -> column.name() + (column.reason().equals("TIME") ? " (type time)" : " (reserved name)"))
                 .collect(Collectors.joining(", "));
     }
 
@@ -231,16 +238,12 @@ public final class TablesCommand implements Runnable {
         return ApiCall.topicPath(topic) + "/table";
     }
 
-    private static boolean exists(JsonNode table) {
-        return table.hasNonNull("metadata_location");
+    private static boolean exists(TableData table) {
+        return table.metadataLocation() != null;
     }
 
-    private static String error(JsonNode table) {
-        return table.path("last_error").asText();
-    }
-
-    private static String howToOpen(JsonNode table) {
-        return "Open it with: " + table.path("duckdb_command").asText();
+    private static String howToOpen(TableData table) {
+        return "Open it with: " + table.duckdbCommand();
     }
 
     /** The option of the commands that wait for runs. */

@@ -5,6 +5,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.RegistryClient;
 import io.tidemark.topic.DeadLetterNames;
+import io.tidemark.wire.TableData;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,11 +20,10 @@ final class TopicLeftovers {
 
     /** Call this before the deletion, which takes the subscriptions and queues along. */
     static List<String> of(String topic, ApiClient api, RegistryClient registry) {
-        Supplier<Stream<String>> ofSubscriptions = () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                .map(found -> DeadLetterNames.forSubscription(
-                        topic, found.path("subscription_name").asText()));
+        Supplier<Stream<String>> ofSubscriptions = () -> api.subscriptions(topic).stream()
+                .map(found -> DeadLetterNames.forSubscription(topic, found.subscriptionName()));
         Supplier<Stream<String>> ofQueues = () -> QueuesCommand.read(api, Optional.of(topic)).stream()
-                .map(queue -> queue.path("dead_letter_topic").asText(""));
+                .flatMap(queue -> Stream.ofNullable(queue.deadLetterTopic()));
         return Stream.of(
                         table(topic, api),
                         deadLetters(topic, api, "subscriptions", ofSubscriptions),
@@ -36,8 +36,8 @@ final class TopicLeftovers {
     static List<String> table(String topic, ApiClient api) {
         return unlessRefused(
                 "Its table stays, if it has one.",
-                () -> api.find(ApiCall.topicPath(topic) + "/table").stream()
-                        .filter(table -> !table.path("state").asText().equals("DROPPING"))
+                () -> api.find(ApiCall.topicPath(topic) + "/table", TableData.class).stream()
+                        .filter(table -> table.state() != TableData.State.DROPPING)
                         .map(table ->
                                 "Its table stays, with all rows. `tidemark tables drop " + topic + "` deletes it.")
                         .toList());
@@ -49,9 +49,7 @@ final class TopicLeftovers {
                 "The dead letters of its " + owners + " stay, if it has any.",
                 () -> names.get()
                         .distinct()
-                        .filter(letters -> !letters.isEmpty()
-                                && !letters.equals(topic)
-                                && api.find(ApiCall.topicPath(letters)).isPresent())
+                        .filter(letters -> !letters.equals(topic) && api.exists(ApiCall.topicPath(letters)))
                         .map(letters -> "The topic " + letters + " stays, with the dead letters.")
                         .toList());
     }
@@ -60,15 +58,14 @@ final class TopicLeftovers {
     static List<String> filtersAgainstTombstones(String topic, ApiClient api) {
         return unlessRefused(
                 "A subscription with filters gets that record only if one of its patterns matches.",
-                () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
-                        .filter(found -> !found.has("replay")
-                                && !found.path("filters").isEmpty()
-                                && found.path("filters")
-                                        .valueStream()
+                () -> api.subscriptions(topic).stream()
+                        .filter(found -> found.replay().isEmpty()
+                                && !found.filters().isEmpty()
+                                && found.filters().stream()
                                         .map(Object::toString)
                                         .noneMatch(TOMBSTONES::equals))
                         .map(found -> "The subscription "
-                                + found.path("subscription_name").asText()
+                                + found.subscriptionName()
                                 + " has filters, which can leave that record out. If its function must get it, first add the pattern "
                                 + TOMBSTONES + " to them.")
                         .toList());

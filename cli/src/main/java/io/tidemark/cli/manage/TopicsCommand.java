@@ -1,16 +1,18 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.apply.ApplyPlan;
 import io.tidemark.api.json.ConfigWords;
-import io.tidemark.api.json.Consent;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.PartitionData.KeyIndex;
+import io.tidemark.wire.TopicConfigData;
+import io.tidemark.wire.TopicList;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -19,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public final class TopicsCommand implements Runnable {
     @Override
     @Command(name = "list", description = "list the topics (default)")
     public void run() {
-        listing.print(connection.connect().list("/topics"), "topic_name", "partitions_count");
+        listing.print(connection.connect().list("/topics", TopicList.class), "topic_name", "partitions_count");
     }
 
     @Command(description = "show the partitions and configs of a topic")
@@ -58,7 +59,7 @@ public final class TopicsCommand implements Runnable {
             @Parameters(paramLabel = "TOPIC") String topic,
             @Option(names = "--all", description = "also show configs that have their default") boolean all) {
         ApiClient api = connection.connect();
-        List<JsonNode> partitions = api.list(ApiCall.topicPath(topic) + "/partitions");
+        List<PartitionData> partitions = api.partitions(topic);
         listing.print(
                 partitions,
                 "partition_id",
@@ -67,59 +68,57 @@ public final class TopicsCommand implements Runnable {
                 "high_watermark",
                 "size_bytes",
                 "stored_bytes");
-        if (partitions.stream().anyMatch(partition -> partition.has("key_index"))) {
+        List<KeyIndex> keyIndexes = partitions.stream()
+                .flatMap(partition -> partition.keyIndex().stream())
+                .toList();
+        if (!keyIndexes.isEmpty()) {
             listing.note("");
-            listing.note(describeKeyIndex(partitions));
+            listing.note(describeKeyIndex(keyIndexes));
+        }
+        for (PartitionData partition : partitions) {
+            partition
+                    .erasures()
+                    .ifPresent(erasures -> listing.note(describeErasures(partition.partitionId(), erasures)));
         }
         partitions.stream()
-                .filter(partition -> partition.has("erasures"))
-                .forEach(partition -> listing.note(describeErasures(partition)));
-        partitions.stream()
-                .filter(partition -> partition.has("dropped_offsets"))
+                .filter(partition -> !partition.droppedOffsets().isEmpty())
                 .forEach(partition -> listing.note(describeGaps(partition)));
         listing.note("");
-        List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
-                .filter(config -> all
-                        || !config.path("is_default").asBoolean()
-                        || ALWAYS_SHOWN.contains(config.path("name").asText()))
+        List<TopicConfigData> configs = api.configs(topic).stream()
+                .filter(config -> all || !config.isDefault() || ALWAYS_SHOWN.contains(config.name()))
                 .toList();
         listing.print(configs, "name", "value", "is_default", "has_effect");
     }
 
-    private static String describeGaps(JsonNode partition) {
-        return "A restore has dropped these offsets of partition " + partition.path("partition_id") + ": "
-                + partition
-                        .path("dropped_offsets")
-                        .valueStream()
-                        .map(gap -> gap.path("from_offset") + " to "
-                                + (gap.path("to_offset").asLong() - 1))
+    private static String describeGaps(PartitionData partition) {
+        return "A restore has dropped these offsets of partition " + partition.partitionId() + ": "
+                + partition.droppedOffsets().stream()
+                        .map(gap -> gap.fromOffset() + " to " + (gap.toOffset() - 1))
                         .collect(Collectors.joining(", ", "", "."));
     }
 
-    private static String describeErasures(JsonNode partition) {
-        JsonNode orders = partition.path("erasures");
-        return "Unfinished erasures in partition " + partition.path("partition_id") + ", the oldest from "
-                + Instant.ofEpochMilli(orders.path("oldest_timestamp").asLong()) + ": "
-                + orders.path("erasing") + " with records left, " + orders.path("tombstones")
-                + " with only the tombstone left."
-                + (orders.path("failed").asInt() == 0
+    private static String describeErasures(int partition, PartitionData.Erasures erasures) {
+        return "Unfinished erasures in partition " + partition + ", the oldest from "
+                + Instant.ofEpochMilli(erasures.oldestTimestamp()) + ": "
+                + erasures.erasing() + " with records left, " + erasures.tombstones() + " with only the tombstone left."
+                + (erasures.failed() == 0
                         ? ""
-                        : " " + orders.path("failed")
-                                + " FAILED: run \"tidemark erase\" again for each key since then.");
+                        : " " + erasures.failed() + " FAILED: run \"tidemark erase\" again for each key since then.");
     }
 
     /** The web page has the same words, in settings.js. */
-    private static String describeKeyIndex(List<JsonNode> partitions) {
-        ToLongFunction<String> sum = name -> partitions.stream()
-                .mapToLong(partition -> partition.path("key_index").path(name).asLong())
-                .sum();
-        String counts = Stream.of("indexed", "missing", "recent")
-                .filter(name -> sum.applyAsLong(name) > 0)
-                .map(name -> String.format(Locale.ROOT, "%,d %s", sum.applyAsLong(name), name))
+    private static String describeKeyIndex(List<KeyIndex> partitions) {
+        long indexed = partitions.stream().mapToLong(KeyIndex::indexed).sum();
+        long missing = partitions.stream().mapToLong(KeyIndex::missing).sum();
+        long recent = partitions.stream().mapToLong(KeyIndex::recent).sum();
+        String counts = Stream.of(
+                        Map.entry("indexed", indexed), Map.entry("missing", missing), Map.entry("recent", recent))
+                .filter(count -> count.getValue() > 0)
+                .map(count -> String.format(Locale.ROOT, "%,d %s", count.getValue(), count.getKey()))
                 .collect(Collectors.joining(", "));
-        return "Key index: " + (sum.applyAsLong("missing") > 0 ? "not complete yet." : "up to date.")
+        return "Key index: " + (missing > 0 ? "not complete yet." : "up to date.")
                 + (counts.isEmpty() ? "" : " Offsets: " + counts + ".")
-                + (sum.applyAsLong("recent") > 0 ? " Maintenance adds recent ones when it merges them." : "");
+                + (recent > 0 ? " Maintenance adds recent ones when it merges them." : "");
     }
 
     @Command(description = "create a topic")
@@ -150,8 +149,7 @@ public final class TopicsCommand implements Runnable {
 
     private static String retentionOf(ApiClient api, String topic) {
         try {
-            ApiCall call = ApiCall.get(ApiCall.topicPath(topic) + "/configs/retention.ms");
-            long ms = api.json(call).path("value").asLong();
+            long ms = Long.parseLong(api.config(topic, "retention.ms").strip());
             return ms < 0 ? "forever" : ms == 0 ? "0" : ConfigWords.of(Duration.ofMillis(ms));
         } catch (CommandFailure e) {
             return "unknown, because its configs cannot be read";
@@ -181,11 +179,8 @@ public final class TopicsCommand implements Runnable {
         if (!changes.isEmpty()) {
             consented.configure(changes, () -> listing.say("Changed the configs of " + topic + "."));
         }
-        partitions.ifPresent(count -> consented.add(
-                "PATCH",
-                "",
-                JsonNodeFactory.instance.objectNode().put("partitions_count", count),
-                () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
+        partitions.ifPresent(count ->
+                consented.grow(count, () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
         if (consented.needs(Consent.MORE_PARTITIONS)
                 && changes.values().getOrDefault("cleanup.policy", "").contains("compact")) {
             throw new CommandFailure(ApplyPlan.COMPACTION_WITH_GROWTH);

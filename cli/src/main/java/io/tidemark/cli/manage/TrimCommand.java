@@ -1,9 +1,7 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
@@ -13,6 +11,9 @@ import io.tidemark.cli.client.RecordCount;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.input.TypedTimes;
+import io.tidemark.wire.Deletion;
+import io.tidemark.wire.DeletionResults;
+import io.tidemark.wire.TableData;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +83,12 @@ final class TrimCommand implements Runnable {
             return range.dropped().keptBetween(range.start(), before);
         }
 
+        /** Returns whether it deletes records that the table has not copied, or may not have copied. */
+        boolean isAheadOf(TableData table) {
+            List<Long> next = table.nextOffsets();
+            return records() > 0 && (range.partition() >= next.size() || next.get(range.partition()) < before);
+        }
+
         JsonNode row() {
             return JsonNodeFactory.instance
                     .objectNode()
@@ -129,7 +136,7 @@ final class TrimCommand implements Runnable {
             }
             delete(api, cuts);
         }
-        topics.listing.print(
+        topics.listing.printTrees(
                 cuts.stream().map(Cut::row).toList(), "partition_id", "log_start_offset", "deleted", "kept");
         topics.listing.summarize(
                 dryRun ? "Would delete " + amount + ". Nothing was changed." : "Deleted " + amount + ".");
@@ -168,14 +175,9 @@ final class TrimCommand implements Runnable {
 
     private boolean isAheadOfTable(ApiClient api, List<Cut> cuts) {
         try {
-            JsonNode table = api.json(ApiCall.get(ApiCall.topicPath(topic) + "/table"));
-            return table.path("state").asText().matches("ACTIVE|PAUSED")
-                    && cuts.stream()
-                            .anyMatch(cut -> cut.records() > 0
-                                    && table.path("next_offsets")
-                                                    .path(cut.range().partition())
-                                                    .asLong()
-                                            < cut.before());
+            TableData table = api.get(ApiCall.topicPath(topic) + "/table", TableData.class);
+            return (table.state() == TableData.State.ACTIVE || table.state() == TableData.State.PAUSED)
+                    && cuts.stream().anyMatch(cut -> cut.isAheadOf(table));
         } catch (ApiRefusal e) {
             // The topic has no table, or the caller may not see it.
             if (e.status() == 404 || e.status() == 403) {
@@ -197,18 +199,16 @@ final class TrimCommand implements Runnable {
     }
 
     private void delete(ApiClient api, List<Cut> cuts) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode partitions = body.putArray("partitions");
-        cuts.forEach(cut -> partitions
-                .addObject()
-                .put("partition_id", cut.range().partition())
-                .put("before_offset", cut.before()));
-        JsonNode answer = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:delete", body)
-                .repeatable());
-        for (JsonNode result : answer.path("data")) {
-            if (result.path("kafka_error_code").asInt() != 0) {
-                throw new CommandFailure("Partition " + result.path("partition_id") + " was not trimmed: "
-                        + result.path("message").asText());
+        Deletion body = new Deletion(cuts.stream()
+                .map(cut -> new Deletion.Partition(cut.range().partition(), cut.before()))
+                .toList());
+        ApiCall call = ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:delete", body)
+                .repeatable();
+        for (DeletionResults.Result result :
+                api.call(call, DeletionResults.class).data()) {
+            if (result.kafkaErrorCode() != 0) {
+                throw new CommandFailure("Partition " + result.partitionId() + " was not trimmed: "
+                        + result.message().orElse(result.kafkaError()));
             }
         }
     }

@@ -113,7 +113,7 @@ public final class HistogramCommand implements Runnable {
                 .max()
                 .orElse(0);
         if (!listing.isTable()) {
-            listing.print(rows);
+            listing.printTrees(rows);
         } else if (largest == 0) {
             Output.of(spec).println("No records.");
         } else {
@@ -146,7 +146,7 @@ public final class HistogramCommand implements Runnable {
                                 - rows.get(0).path("from").asLong()
                         < 10_000);
         String moment = "uuuu-MM-dd HH:mm:ss" + (needsMillis ? ".SSS" : "") + (needsOffset ? "xxx" : "");
-        listing.print(
+        listing.printTrees(
                 rows.stream()
                         .map(row -> bar(row, largest, label(start(row), moment)))
                         .toList(),

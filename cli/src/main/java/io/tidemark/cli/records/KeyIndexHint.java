@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
@@ -17,8 +16,8 @@ final class KeyIndexHint {
             return Optional.empty();
         }
         try {
-            return Optional.of(api.json(ApiCall.get(source.path() + "/configs/" + CONFIG)))
-                    .filter(config -> config.path("value").asText().equalsIgnoreCase("false"))
+            return Optional.of(api.config(source.topic, CONFIG))
+                    .filter(value -> value.equalsIgnoreCase("false"))
                     .map(off -> "tidemark: this search for a key scans the topic. An index makes it faster:"
                             + " tidemark topics configure " + source.topic + " " + CONFIG + "=true");
         } catch (CommandFailure hintsNeverFailACommand) {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
@@ -10,6 +9,7 @@ import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.topic.DroppedOffsets;
+import io.tidemark.wire.PartitionData;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,15 +33,14 @@ final class PartitionTail {
     private long next;
 
     /** The status is what the API says about the partition. The parameters select records and their fields. */
-    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, Map<String, String> parameters) {
+    PartitionTail(ApiClient api, SourceOptions source, PartitionData status, Map<String, String> parameters) {
         this.api = api;
         this.source = source;
         this.parameters = parameters;
-        this.partition = status.path("partition_id").asInt();
-        this.start = status.path("log_start_offset").asLong();
-        this.highWatermark = status.path("high_watermark").asLong();
-        this.end = status.path(source.uncommitted ? "high_watermark" : "last_stable_offset")
-                .asLong();
+        this.partition = status.partitionId();
+        this.start = status.logStartOffset();
+        this.highWatermark = status.highWatermark();
+        this.end = source.uncommitted ? highWatermark : status.lastStableOffset();
         this.dropped = TypedOffset.droppedIn(status);
         this.next = end;
     }
@@ -54,12 +53,11 @@ final class PartitionTail {
     /** @param forRecords sends the requests after the first ones */
     static List<PartitionTail> of(
             ApiClient api, ApiClient forRecords, SourceOptions source, Map<String, String> parameters) {
-        String path = source.path() + "/partitions";
-        List<JsonNode> statuses = source.partitions.isEmpty()
-                ? api.list(path)
+        List<PartitionData> statuses = source.partitions.isEmpty()
+                ? api.partitions(source.topic)
                 : source.partitions.stream()
                         .distinct()
-                        .map(number -> api.json(ApiCall.get(path + "/" + number)))
+                        .map(number -> api.partition(source.topic, number))
                         .toList();
         return statuses.stream()
                 .map(status -> new PartitionTail(forRecords, source, status, parameters))

@@ -56,7 +56,7 @@ public final class SchemasCommand implements Runnable {
                 .stream()
                         .map(name -> object().put("subject", name).put("deleted", !live.contains(name)))
                         .toList();
-        listing.print(rows, deleted ? new String[] {"subject", "deleted"} : new String[] {"subject"});
+        listing.printTrees(rows, deleted ? new String[] {"subject", "deleted"} : new String[] {"subject"});
     }
 
     @Command(description = "show the versions of a subject, and the text of the latest one")
@@ -75,10 +75,10 @@ public final class SchemasCommand implements Runnable {
                         .map(number -> registry.version(subject, number.toString()))
                         .toList();
         if (!listing.isTable()) {
-            listing.print(rows);
+            listing.printTrees(rows);
             return;
         }
-        listing.print(
+        listing.printTrees(
                 rows.stream()
                         .map(row -> row.<ObjectNode>deepCopy()
                                 .put("type", row.path("schemaType").asText()))
@@ -109,7 +109,7 @@ public final class SchemasCommand implements Runnable {
     @Command(description = "add a schema as the next version of a subject, unless the subject has it")
     void register(@Mixin SchemaFile schema) {
         ObjectNode body = schema.toJson();
-        listing.print(
+        listing.printTrees(
                 List.of(connection.connectToRegistry().register(schema.subject, body)), "subject", "version", "id");
     }
 
@@ -178,7 +178,7 @@ public final class SchemasCommand implements Runnable {
                         "compatibility", config.path("compatibilityLevel").asText())
                 .put("policy", config.path("compatibilityPolicy").asText(Policy.STRICT.name()))
                 .put("mode", mode.path("mode").asText());
-        listing.print(List.of(row), "compatibility", "policy", "mode");
+        listing.printTrees(List.of(row), "compatibility", "policy", "mode");
     }
 
     @Command(description = "delete a subject or one version; its records can still be decoded, and its ACLs stay")

@@ -11,6 +11,10 @@ import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.wire.QuotaList;
+import io.tidemark.wire.SubscriptionList;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.TopicList;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,9 +97,9 @@ class CommandLoginIT {
         runAs(ADMIN, "acls add ops --deny describe_configs --cluster");
 
         assertThat(runAs("ops", "quotas set shop --producer-byte-rate 5")).isEqualTo("Set the quota.\n");
-        assertThat(admin.list("/quotas")).hasSize(1);
+        assertThat(admin.list("/quotas", QuotaList.class)).hasSize(1);
         assertThat(runAs("ops", "quotas remove shop")).isEqualTo("Removed the quota.\n");
-        assertThat(admin.list("/quotas")).isEmpty();
+        assertThat(admin.list("/quotas", QuotaList.class)).isEmpty();
     }
 
     @Test
@@ -137,7 +141,7 @@ class CommandLoginIT {
         ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
 
         Map.of("ordres", " Did you mean orders?", "salarys", "")
-                .forEach((topic, hint) -> assertThatThrownBy(() -> alice.find("/topics/" + topic))
+                .forEach((topic, hint) -> assertThatThrownBy(() -> alice.find("/topics/" + topic, TopicData.class))
                         .isInstanceOfSatisfying(
                                 ApiRefusal.class,
                                 denial -> assertThat(denial.hint()).isEqualTo(hint)));
@@ -154,14 +158,16 @@ class CommandLoginIT {
     void passwordFromAFileOfAWindowsEditorLogsIn() {
         String saved = "\uFEFF" + SecureServer.passwordOf(ADMIN) + "\r";
 
-        assertThat(connect("TIDEMARK_PASSWORD", saved).list("/topics")).hasSize(2);
+        assertThat(connect("TIDEMARK_PASSWORD", saved).list("/topics", TopicList.class))
+                .hasSize(2);
     }
 
     @Test
     void authorityFromAFileOfAWindowsEditorIsTrusted(@TempDir Path directory) throws IOException {
         String text = "\uFEFF" + Files.readString(Path.of(ca)).replace("\n", "\r\n");
         Path saved = Files.writeString(directory.resolve("ca.pem"), text);
-        assertThat(connect("TIDEMARK_CA", saved.toString()).list("/topics")).hasSize(2);
+        assertThat(connect("TIDEMARK_CA", saved.toString()).list("/topics", TopicList.class))
+                .hasSize(2);
 
         Files.writeString(saved, text, StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> connect("TIDEMARK_CA", saved.toString())).hasMessageContaining("UTF-16");
@@ -183,7 +189,8 @@ class CommandLoginIT {
 
         for (String saved : List.of(certificate + key, key + certificate)) {
             Path file = Files.writeString(directory.resolve("saved.pem"), saved);
-            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics")).hasSize(2);
+            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics", TopicList.class))
+                    .hasSize(2);
         }
     }
 
@@ -193,13 +200,14 @@ class CommandLoginIT {
 
         for (String saved : List.of(certificate.indent(2), certificate.replace('\n', ' '))) {
             Path file = Files.writeString(directory.resolve("saved.pem"), saved);
-            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics")).hasSize(2);
+            assertThat(connect("TIDEMARK_CA", file.toString()).list("/topics", TopicList.class))
+                    .hasSize(2);
         }
     }
 
     @Test
     void urlWithoutASchemeGetsHttps() {
-        assertThat(connect("TIDEMARK_URL", url.replace("https://", "")).list("/topics"))
+        assertThat(connect("TIDEMARK_URL", url.replace("https://", "")).list("/topics", TopicList.class))
                 .hasSize(2);
     }
 
@@ -208,7 +216,7 @@ class CommandLoginIT {
         secure.allow("jwt:job", AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
         String token = secure.issuer().token("job", Duration.ofHours(1));
 
-        assertThat(connect("TIDEMARK_USER", "", "TIDEMARK_TOKEN", token).list("/topics"))
+        assertThat(connect("TIDEMARK_USER", "", "TIDEMARK_TOKEN", token).list("/topics", TopicList.class))
                 .hasSize(1);
     }
 
@@ -216,9 +224,10 @@ class CommandLoginIT {
     void deniedRequestNamesTheMissingPermission() {
         ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
 
-        assertThatThrownBy(() -> alice.find("/topics/salaries"))
+        assertThatThrownBy(() -> alice.find("/topics/salaries", TopicData.class))
                 .hasMessageStartingWith("The user alice lacks the permission DESCRIBE on the topic \"salaries\".");
-        assertThat(alice.listIfAllowed("/topics/orders/subscriptions")).isEmpty();
+        assertThat(alice.listIfAllowed("/topics/orders/subscriptions", SubscriptionList.class))
+                .isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Nightly;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.wire.TopicData;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,7 +36,7 @@ class ConnectionOptionsIT {
             ApiClient api = new ConnectionOptions()
                     .connect(Map.of("TIDEMARK_URL", proxy.url() + "/v3/clusters/local/", "TIDEMARK_TOKEN", "a.b.c\n"));
 
-            assertThat(api.find("/topics/missing")).isEmpty();
+            assertThat(api.find("/topics/missing", TopicData.class)).isEmpty();
             assertThat(proxy.lastAuthorization()).isEqualTo("Bearer a.b.c");
             assertThat(proxy.requests())
                     .as("a URL with the cluster needs no request to find it")

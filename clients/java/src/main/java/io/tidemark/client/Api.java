@@ -14,6 +14,9 @@ import io.tidemark.client.transport.Problem;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Request;
+import io.tidemark.wire.ClusterData;
+import io.tidemark.wire.ClusterList;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -73,18 +76,23 @@ final class Api implements Cluster {
         return retrier.pause(attempt);
     }
 
-    /** Sends a request below the cluster that may be repeated. */
-    JsonNode json(String method, String path, @Nullable Object body) {
-        return json(method, cluster() + path, body, true);
+    <T extends Record> T get(String path, Class<T> response) {
+        return parse(send("GET", cluster() + path, null, /* isRepeatable= */ true, timeout), response);
+    }
+
+    /** Sends a request below the cluster that may be repeated, and returns the body of its response. */
+    byte[] send(String method, String path, Record body, Duration time) {
+        return send(method, cluster() + path, WireJson.tree(body), /* isRepeatable= */ true, time);
     }
 
     JsonNode json(String method, String pathFromRoot, @Nullable Object body, boolean isRepeatable) {
-        return json(method, pathFromRoot, body, isRepeatable, timeout);
+        return parse(send(method, pathFromRoot, body, isRepeatable, timeout));
     }
 
-    JsonNode json(String method, String pathFromRoot, @Nullable Object body, boolean isRepeatable, Duration time) {
+    private byte[] send(
+            String method, String pathFromRoot, @Nullable Object body, boolean isRepeatable, Duration time) {
         byte[] sent = body == null ? new byte[0] : Json.text(body).getBytes(StandardCharsets.UTF_8);
-        return parse(send(new Request(method, URI.create(root + pathFromRoot), JSON_BODY, sent, isRepeatable), time));
+        return send(new Request(method, URI.create(root + pathFromRoot), JSON_BODY, sent, isRepeatable), time);
     }
 
     @Override
@@ -126,12 +134,11 @@ final class Api implements Cluster {
     String cluster() {
         if (cluster.isEmpty()) {
             try {
-                String id = json("GET", Endpoints.CLUSTERS, null, true)
-                        .at("/data/0/cluster_id")
-                        .asText();
-                if (id.isEmpty()) {
-                    throw strangeAnswer();
-                }
+                byte[] clusters = send("GET", Endpoints.CLUSTERS, null, /* isRepeatable= */ true, timeout);
+                String id = parse(clusters, ClusterList.class).data().stream()
+                        .findFirst()
+                        .map(ClusterData::clusterId)
+                        .orElseThrow(this::strangeAnswer);
                 cluster = Endpoints.CLUSTERS + "/" + segment(id);
             } catch (TidemarkException e) {
                 // This is a new exception, because the caller's own request was not sent.

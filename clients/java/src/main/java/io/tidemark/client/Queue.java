@@ -1,10 +1,18 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.wire.AcknowledgementBatch;
+import io.tidemark.wire.AcknowledgementResult;
+import io.tidemark.wire.AcknowledgementResults;
+import io.tidemark.wire.DeliveryList;
+import io.tidemark.wire.DeliveryQuery;
+import io.tidemark.wire.NewQueue;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -140,8 +148,8 @@ public final class Queue {
 
     /** Returns the queue of this group on the dead-letter topic of this queue. */
     public Queue deadLetters() {
-        String letters = api.json("GET", path, null).path("dead_letter_topic").asText("");
-        if (letters.isEmpty()) {
+        String letters = api.get(path, QueueData.class).deadLetterTopic();
+        if (letters == null) {
             throw new TidemarkException("The group " + group + " has no dead-letter topic.");
         }
         return new Queue(api, letters, group, form, Optional.of(lettersOf.orElse(topic)));
@@ -155,15 +163,20 @@ public final class Queue {
         return isStopped;
     }
 
-    JsonNode post(String route, ObjectNode request, Optional<Duration> time) {
-        return api.json("POST", api.cluster() + path + route, request, true, time.orElse(api.timeout()));
+    List<AcknowledgementResult> acknowledge(AcknowledgementBatch batch, Optional<Duration> time) {
+        byte[] response = api.send("POST", path + "/deliveries:acknowledge", batch, time.orElse(api.timeout()));
+        return api.parse(response, AcknowledgementResults.class).results();
     }
 
-    /** Waits for records, until a stop or an interrupt. */
-    JsonNode poll(ObjectNode request, long waitMs) {
+    /** Receives records. If the query waits for them, a stop or an interrupt ends the wait. */
+    DeliveryList receive(DeliveryQuery query, Optional<Duration> time) {
+        String route = path + "/deliveries:receive";
+        long waitMs = query.maxWaitMs().orElse(0L);
         Thread caller = Thread.currentThread();
-        return api.parse(api.poll(
-                path + "/deliveries:receive", Map.of(), request, waitMs, () -> isStopped || caller.isInterrupted()));
+        byte[] response = waitMs > 0
+                ? api.poll(route, Map.of(), WireJson.tree(query), waitMs, () -> isStopped || caller.isInterrupted())
+                : api.send("POST", route, query, time.orElse(api.timeout()));
+        return api.parse(response, DeliveryList.class);
     }
 
     TopicRecord record(JsonNode delivery) {
@@ -173,6 +186,6 @@ public final class Queue {
     }
 
     void create() {
-        api.json("PUT", path, Json.object().put("start", "earliest"));
+        api.send("PUT", path, new NewQueue(Optional.of("earliest"), Optional.empty(), Optional.empty()), api.timeout());
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.wire.TopicConfigList;
+import io.tidemark.wire.TopicData;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,13 +30,14 @@ final class Settings {
         asked.values().removeIf(given -> given == null);
         Map<String, String> found = new HashMap<>();
         try {
-            int count = api.json("GET", path, null).path("partitions_count").asInt();
+            int count = api.get(path, TopicData.class).partitionsCount();
             if (partitions != -1 && count != partitions) {
                 differences.add("partitions is " + count + ", not " + partitions);
             }
-            JsonNode answer = asked.isEmpty() ? Json.object() : api.json("GET", path + "/configs", null);
-            for (JsonNode config : answer.path("data")) {
-                found.put(config.path("name").asText(), config.path("value").asText("unset"));
+            if (!asked.isEmpty()) {
+                api.get(path + "/configs", TopicConfigList.class)
+                        .data()
+                        .forEach(config -> found.put(config.name(), config.value()));
             }
             asked.forEach((name, given) -> {
                 String actual = found.getOrDefault(name, "unset");

@@ -1,14 +1,18 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Condition.Basis;
 import io.tidemark.client.Condition.LastSeen;
 import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.Writer.Requests;
 import io.tidemark.client.stats.MergeLimits;
 import io.tidemark.client.stats.StatsRead;
+import io.tidemark.wire.Isolation;
+import io.tidemark.wire.NewTopicData;
+import io.tidemark.wire.OffsetsQuery;
+import io.tidemark.wire.OffsetsResults;
+import io.tidemark.wire.PartitionOffset;
+import io.tidemark.wire.TopicData;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,12 +137,8 @@ public final class Topic {
     }
 
     public void create(int partitions, Map<String, String> configs) {
-        ObjectNode topic = Json.object().put("topic_name", name).put("partitions_count", partitions);
-        ArrayNode entries = topic.putArray("configs");
-        configs.forEach(
-                (config, value) -> entries.addObject().put("name", config).put("value", value));
         try {
-            api.json("POST", "/topics", topic);
+            api.send("POST", "/topics", NewTopicData.of(name, Optional.of(partitions), configs), api.timeout());
         } catch (TidemarkException e) {
             if (!e.is("TOPIC_ALREADY_EXISTS") && !(e.status() == 403 && isVisible())) {
                 throw e;
@@ -148,7 +149,8 @@ public final class Topic {
 
     private boolean isVisible() {
         try {
-            return api.json("GET", path, null).isObject();
+            api.get(path, TopicData.class);
+            return true;
         } catch (TidemarkException e) {
             return false;
         }
@@ -273,15 +275,14 @@ public final class Topic {
     /** Returns for each partition the first offset at or after the time, or empty if it has none. */
     public Map<Integer, OptionalLong> offsetsAt(Instant time) {
         String timestamp = Api.segment(Times.forApi(time).asText());
-        int partitions = api.json("GET", path, null).path("partitions_count").asInt();
-        Map<Integer, JsonNode> found = lookUpTogether(partitions, time);
+        int partitions = api.get(path, TopicData.class).partitionsCount();
+        Map<Integer, Long> found = new HashMap<>(lookUpTogether(partitions, time));
         Map<Integer, OptionalLong> offsets = new TreeMap<>();
         for (int partition = 0; partition < partitions; partition++) {
             String alone = path + "/partitions/" + partition
                     + "/offset?offset_type=timestamp&isolation_level=read_committed&timestamp=" + timestamp;
-            long offset = found.computeIfAbsent(partition, missing -> api.json("GET", alone, null))
-                    .path("offset")
-                    .asLong();
+            long offset = found.computeIfAbsent(
+                    partition, _ -> api.get(alone, PartitionOffset.class).offset());
             offsets.put(partition, offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset));
         }
         return offsets;
@@ -292,28 +293,19 @@ public final class Topic {
         return offsetsAt(Times.parse(time));
     }
 
-    private Map<Integer, JsonNode> lookUpTogether(int partitions, Instant time) {
-        ObjectNode request = Json.object().put("isolation_level", "read_committed");
-        for (int partition = 0; partition < partitions; partition++) {
-            request.withArrayProperty("partitions")
-                    .addObject()
-                    .put("partition_id", partition)
-                    .put("timestamp", time.toEpochMilli());
-        }
-        Map<Integer, JsonNode> found = new HashMap<>();
+    private Map<Integer, Long> lookUpTogether(int partitions, Instant time) {
+        OffsetsQuery query = OffsetsQuery.atTime(
+                Isolation.READ_COMMITTED, IntStream.range(0, partitions).boxed().toList(), time.toEpochMilli());
         try {
-            api.json("POST", path + "/offsets:list", request)
-                    .path("data")
-                    .valueStream()
-                    .filter(answer -> answer.path("kafka_error_code").asInt() == 0)
-                    .forEach(answer -> found.put(answer.path("partition_id").asInt(), answer));
+            return api.parse(api.send("POST", path + "/offsets:list", query, api.timeout()), OffsetsResults.class)
+                    .offsetsWithoutError();
         } catch (TidemarkException e) {
             // A request for one partition then gives the offset, or the exact error.
             if (e.status() / 100 != 4) {
                 throw e;
             }
+            return Map.of();
         }
-        return found;
     }
 
     /** Returns the queue of a group on this topic, without a request. */

@@ -1,8 +1,12 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.wire.AcknowledgementBatch;
+import io.tidemark.wire.AcknowledgementData;
+import io.tidemark.wire.AcknowledgementResult;
+import io.tidemark.wire.DeliveryList;
+import io.tidemark.wire.DeliveryQuery;
+import io.tidemark.wire.Format;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +68,7 @@ final class Worker {
     /** @param thread empty before and after the handler runs */
     private record Call(String lock, TopicRecord record, long giveUpAtMs, AtomicReference<Optional<Thread>> thread) {}
 
-    private record Outcome(Call call, String type, Optional<String> reason) {
+    private record Outcome(Call call, AcknowledgementData.Type type, Optional<String> reason) {
         String lock() {
             return call.lock();
         }
@@ -185,14 +189,14 @@ final class Worker {
         hanging -= isLate ? 1 : 0;
         // A handler that catches its interrupt returns without its work.
         unsent.add(
-                isLate && outcome.type().equals("ACCEPT")
+                isLate && outcome.type() == AcknowledgementData.Type.ACCEPT
                         ? new Outcome(
                                 outcome.call(),
-                                "RELEASE",
+                                AcknowledgementData.Type.RELEASE,
                                 Optional.of("The handler was interrupted, because its time was over."))
                         : outcome);
         // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
-        failures = outcome.type().equals("RELEASE") ? failures + 1 : 0;
+        failures = outcome.type() == AcknowledgementData.Type.RELEASE ? failures + 1 : 0;
         int excess = failures - Math.max(FAILURES_BEFORE_PAUSE, concurrency);
         slowUntilMs = excess < 0 ? 0 : nowMs() + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(excess, 10));
     }
@@ -213,22 +217,18 @@ final class Worker {
                 .filter(outcome -> locks.contains(outcome.lock()))
                 .limit(MAX_RECORDS - MAX_LOCKS)
                 .toList();
-        ObjectNode request = acknowledgements(renewed, sent);
+        List<AcknowledgementData> acknowledgements = acknowledgements(renewed, sent);
         int limit = free();
         boolean receives = limit > 0 && beganMs >= slowUntilMs && (!sent.isEmpty() || beganMs >= receiveAtMs);
         long waitMs = receives && running.isEmpty() && sent.size() == unsent.size() ? maxWaitMs : 0;
-        if (receives) {
-            Json.withFormats(request).put("limit", limit).put("max_wait_ms", waitMs);
-        }
+
         // While handlers run, a request that hangs must leave time to renew their locks.
         Optional<Duration> time = running.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3)));
-        JsonNode answer;
+        DeliveryList answer;
         try {
-            answer = waitMs > 0
-                    ? queue.poll(request, waitMs)
-                    : queue.post(receives ? "/deliveries:receive" : "/deliveries:acknowledge", request, time);
+            answer = receives ? receive(acknowledgements, limit, waitMs, time) : acknowledge(acknowledgements, time);
         } catch (TidemarkException e) {
             wasInterrupted |= Thread.interrupted();
             if (!(waitMs > 0 && e.isOutage() && isEnding())) {
@@ -237,21 +237,18 @@ final class Worker {
             return;
         }
         mayCreate = false;
-        if (answer.path("retry_backoff_unset").asBoolean()) {
+        if (answer.retryBackoffUnset()) {
             Warnings.ofUnsetWait(queue.group());
         }
         unsent.removeAll(sent);
-        if (answer.path("results")
-                .valueStream()
-                .limit(renewed.size())
-                .anyMatch(result -> result.asText().equals("LOCK_LOST"))) {
+        if (answer.results().stream().limit(renewed.size()).anyMatch(AcknowledgementResult.LOCK_LOST::equals)) {
             Api.LOG.log(
                     Level.WARNING,
                     "A lock has ended while its handler ran, so another worker may handle the same record.");
         }
         renewed.forEach(lock -> renewAtMs.put(lock, beganMs + lockMs / 3));
         long giveUpAtMs = limitMs.map(ms -> nowMs() + ms).orElse(NEVER);
-        for (JsonNode delivery : answer.path("data")) {
+        for (JsonNode delivery : answer.data()) {
             Call call = new Call(
                     delivery.path("lock").asText(),
                     queue.record(delivery),
@@ -262,20 +259,36 @@ final class Worker {
             threads.execute(() -> outcomes.add(Optional.of(handle(call, delivery.has("too_large")))));
         }
         if (receives) {
-            receiveAtMs = nowMs() + answer.path("retry_after_ms").asLong();
+            receiveAtMs = nowMs() + answer.retryAfterMs();
         }
     }
 
-    private ObjectNode acknowledgements(List<String> renewed, List<Outcome> finished) {
-        ObjectNode request = Json.object().put("lock_ms", lockMs);
-        ArrayNode all = request.putArray("acknowledgements");
-        renewed.forEach(lock -> all.addObject().put("lock", lock).put("type", "RENEW"));
+    /** Text comes as it is, and all else as base64. So the stored bytes are known, and records with a schema are decoded. */
+    private DeliveryList receive(
+            List<AcknowledgementData> acknowledgements, int limit, long waitMs, Optional<Duration> time) {
+        Optional<Format> format = Optional.of(Format.STRING);
+        return queue.receive(
+                new DeliveryQuery(
+                        acknowledgements, Optional.of(lockMs), Optional.of(limit), Optional.of(waitMs), format, format),
+                time);
+    }
+
+    /** Returns the results in the form of a receive that has found no records. */
+    private DeliveryList acknowledge(List<AcknowledgementData> acknowledgements, Optional<Duration> time) {
+        List<AcknowledgementResult> results =
+                queue.acknowledge(new AcknowledgementBatch(acknowledgements, Optional.of(lockMs)), time);
+        return new DeliveryList(results, 0, /* full= */ false, /* retryBackoffUnset= */ false, List.of());
+    }
+
+    private static List<AcknowledgementData> acknowledgements(List<String> renewed, List<Outcome> finished) {
+        List<AcknowledgementData> all = new ArrayList<>();
+        renewed.forEach(lock -> all.add(
+                new AcknowledgementData(lock, AcknowledgementData.Type.RENEW, Optional.empty(), Optional.empty())));
         for (Outcome outcome : finished) {
-            ObjectNode entry = all.addObject().put("lock", outcome.lock()).put("type", outcome.type());
-            entry.putArray("offsets").add(outcome.call().record().offset());
-            outcome.reason().ifPresent(reason -> entry.put("reason", reason));
+            List<Long> offsets = List.of(outcome.call().record().offset());
+            all.add(new AcknowledgementData(outcome.lock(), outcome.type(), Optional.of(offsets), outcome.reason()));
         }
-        return request;
+        return all;
     }
 
     private void recover(TidemarkException error, List<String> renewed) {
@@ -301,10 +314,12 @@ final class Worker {
                 throw new RejectException("The record is too large for HTTP.");
             }
             handler.handle(call.record());
-            return new Outcome(call, "ACCEPT", Optional.empty());
+            return new Outcome(call, AcknowledgementData.Type.ACCEPT, Optional.empty());
         } catch (Throwable failure) {
             // Also after an Error: without an outcome, the lock would be renewed for ever.
-            String type = failure instanceof RejectException ? "REJECT" : "RELEASE";
+            AcknowledgementData.Type type = failure instanceof RejectException
+                    ? AcknowledgementData.Type.REJECT
+                    : AcknowledgementData.Type.RELEASE;
             return new Outcome(call, type, Optional.of(Handlers.report(call.record(), failure)));
         } finally {
             // An interrupt for this call must not reach the thread's next one.

@@ -1,7 +1,6 @@
 package io.tidemark.server.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -9,9 +8,14 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
-import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.cluster.access.AccessValidation;
+import io.tidemark.wire.AclBatch;
+import io.tidemark.wire.AclList;
+import io.tidemark.wire.AclRule;
+import io.tidemark.wire.NewPasswordData;
+import io.tidemark.wire.UserList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,9 +28,6 @@ import org.apache.kafka.common.errors.ApiException;
 /** The HTTP routes for users and ACLs. Only a server with logins has them. */
 public final class AccessRoutes {
     private static final HttpError NO_USER = new HttpError(40404, "There is no such user.");
-
-    /** Each ACL is one write, and they must all fit into the time of a request. */
-    public static final int MAX_ACLS_PER_REQUEST = 500;
 
     private final RestResourcePathAndName cluster;
     private final AccessRules rules;
@@ -41,30 +42,28 @@ public final class AccessRoutes {
                 "listUsers", request -> listUsers(),
                 "putUser", this::putUser,
                 "deleteUser", this::deleteUser,
-                "listAcls", request -> list("acls", "KafkaAclList", AclJson.write(rules.acls(AclBindingFilter.ANY))),
+                "listAcls", request -> listAcls(),
                 "createAcls", request -> change(request, store -> store.addAcls(acls(request))),
                 "deleteAcls", request -> change(request, store -> store.removeAcls(acls(request))));
     }
 
     private ApiReply listUsers() {
-        List<ObjectNode> users = rules.users().keySet().stream()
-                .map(name -> StrictJsonMapper.object().put("user_name", name))
-                .toList();
-        return list("users", "UserList", users);
+        List<UserList.User> users =
+                rules.users().keySet().stream().map(UserList.User::new).toList();
+        return ApiReply.json(200, new UserList(cluster.list("users"), users));
     }
 
-    private ApiReply list(String collection, String kind, List<ObjectNode> members) {
-        return ApiReply.json(200, cluster.list(collection, kind, members));
+    private ApiReply listAcls() {
+        return ApiReply.json(200, new AclList(cluster.list("acls"), AclJson.write(rules.acls(AclBindingFilter.ANY))));
     }
 
     private ApiReply putUser(ApiRequest request) {
-        JsonFieldReader body =
-                JsonFieldReader.of(StrictJsonMapper.BODY, secretJson(request), List.of("password", "must_exist"));
-        String password = body.required("password", body.text("password"));
+        NewPasswordData body = RequestBinder.read(secretJson(request), NewPasswordData.class);
+        String password = body.password();
         String name = request.variable("user_name");
         return change(request, store -> {
             AccessValidation.checkPassword(password);
-            if (!body.flag("must_exist").orElse(false)) {
+            if (!body.mustExist()) {
                 store.putUser(name, Scram.credentialOf(password));
             } else if (!store.changeUser(name, Scram.credentialOf(password))) {
                 throw new HttpErrorException(NO_USER);
@@ -92,9 +91,7 @@ public final class AccessRoutes {
 
     /** Reads the ACLs of a request, and gives each its own line in the change log. */
     private static List<AclBinding> acls(ApiRequest request) {
-        JsonFieldReader body = JsonFieldReader.ofBody(request.text(), List.of("data"));
-        body.required("data", body.value("data"));
-        List<JsonNode> all = body.list("data", MAX_ACLS_PER_REQUEST);
+        List<AclRule> all = RequestBinder.read(request.text(), AclBatch.class).data();
         List<AclBinding> acls = IntStream.range(0, all.size())
                 .mapToObj(i -> AclJson.read("data[" + i + "]", all.get(i)))
                 .toList();

@@ -1,12 +1,11 @@
 package io.tidemark.server.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.wire.AclRule;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,47 +19,45 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** ACLs as JSON, with the field names of Confluent's REST API. */
 public final class AclJson {
-    private static final List<String> FIELDS =
-            List.of("principal", "permission", "operation", "resource_type", "resource_name", "pattern_type", "host");
+
     private static final Set<String> ONLY_IN_FILTERS = Set.of("UNKNOWN", "ANY", "MATCH");
 
     private AclJson() {}
 
     /** Returns the ACLs in the order of their principals and resources. */
-    public static List<ObjectNode> write(List<AclBinding> acls) {
+    public static List<AclRule> write(List<AclBinding> acls) {
         return acls.stream()
                 .sorted(Comparator.comparing((AclBinding acl) -> acl.entry().principal())
                         .thenComparing(AclBinding::toString))
-                .map(acl -> StrictJsonMapper.object()
-                        .put("principal", acl.entry().principal())
-                        .put("permission", acl.entry().permissionType().name())
-                        .put("operation", acl.entry().operation().name())
-                        .put("resource_type", acl.pattern().resourceType().name())
-                        .put("resource_name", acl.pattern().name())
-                        .put("pattern_type", acl.pattern().patternType().name())
-                        .put("host", acl.entry().host()))
+                .map(acl -> new AclRule(
+                        acl.entry().principal(),
+                        acl.entry().permissionType().name(),
+                        acl.entry().operation().name(),
+                        acl.pattern().resourceType().name(),
+                        acl.pattern().name(),
+                        acl.pattern().patternType().name(),
+                        Optional.of(acl.entry().host())))
                 .toList();
     }
 
     /** @param where the beginning of error messages */
-    public static AclBinding read(String where, JsonNode json) {
-        JsonFieldReader fields = JsonFieldReader.of(where, json, FIELDS);
+    public static AclBinding read(String where, AclRule rule) {
         return new AclBinding(
                 new ResourcePattern(
-                        choice(fields, "resource_type", ResourceType.values()),
-                        fields.required("resource_name", fields.text("resource_name")),
-                        choice(fields, "pattern_type", PatternType.values())),
+                        choice(where, "resource_type", rule.resourceType(), ResourceType.values()),
+                        rule.resourceName(),
+                        choice(where, "pattern_type", rule.patternType(), PatternType.values())),
                 new AccessControlEntry(
-                        fields.required("principal", fields.text("principal")),
-                        fields.text("host").orElse("*"),
-                        choice(fields, "operation", AclOperation.values()),
-                        choice(fields, "permission", AclPermissionType.values())));
+                        rule.principal(),
+                        rule.host().orElse("*"),
+                        choice(where, "operation", rule.operation(), AclOperation.values()),
+                        choice(where, "permission", rule.permission(), AclPermissionType.values())));
     }
 
-    private static <T extends Enum<T>> T choice(JsonFieldReader fields, String name, T[] values) {
+    private static <T extends Enum<T>> T choice(String where, String name, String word, T[] values) {
         Map<String, T> byName = Stream.of(values)
                 .filter(value -> !ONLY_IN_FILTERS.contains(value.name()))
                 .collect(Collectors.toMap(Enum::name, value -> value));
-        return fields.required(name, fields.choice(name, byName));
+        return JsonFieldReader.choice(where, name, word, byName);
     }
 }

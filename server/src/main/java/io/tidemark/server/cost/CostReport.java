@@ -1,8 +1,8 @@
 package io.tidemark.server.cost;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cluster.cost.CostCause;
+import io.tidemark.wire.Cost;
+import io.tidemark.wire.Metadata;
 import java.math.BigDecimal;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
@@ -19,21 +19,25 @@ import java.util.Optional;
  */
 record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> missing) {
 
-    /** Adds the fields of the route's answer. */
-    ObjectNode writeTo(ObjectNode json) {
+    Cost response(Metadata metadata) {
         RequestsByCause mean =
                 servers.stream().map(ServerUsage::mean).reduce(RequestsByCause.NONE, RequestsByCause::plus);
         RequestsByCause recent =
                 servers.stream().map(ServerUsage::recent).reduce(RequestsByCause.NONE, RequestsByCause::plus);
-        putPrices(json.put("is_billed", isBilled), mean.sum(), recent.sum());
-        addCauses(json.putArray("causes"), mean, recent);
-        addServers(json.putArray("servers"));
-        missing.forEach(json.putArray("missing_servers")::add);
-        json.putNull("capacity");
-        peak().ifPresent(peak -> putCapacity(json.putObject("capacity"), peak, mean));
-        json.putObject("ceiling").put("saved_dollars_per_month", cents(savedByCeiling()));
-        addClients(json.putArray("clients"));
-        return json;
+        return new Cost(
+                metadata,
+                isBilled,
+                monthly(mean.sum()),
+                monthly(recent.sum()),
+                causes(mean, recent),
+                servers.stream()
+                        .sorted(Comparator.comparing(ServerUsage::address))
+                        .map(CostReport::server)
+                        .toList(),
+                missing,
+                peak().map(peak -> capacity(peak, mean)).orElse(null),
+                new Cost.Ceiling(cents(savedByCeiling())),
+                clients());
     }
 
     /**
@@ -56,62 +60,63 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
                         .sum());
     }
 
-    private static void addCauses(ArrayNode json, RequestsByCause mean, RequestsByCause recent) {
-        Arrays.stream(CostCause.values())
+    private static List<Cost.Cause> causes(RequestsByCause mean, RequestsByCause recent) {
+        return Arrays.stream(CostCause.values())
                 .sorted(Comparator.comparingDouble(
                                 (CostCause cause) -> mean.of(cause).dollarsPerMonth())
                         .reversed())
-                .forEach(cause -> putPrices(
-                        json.addObject()
-                                .put("cause", cause.name().toLowerCase(Locale.ROOT))
-                                .put("description", cause.description()),
-                        mean.of(cause),
-                        recent.of(cause)));
+                .map(cause -> new Cost.Cause(
+                        cause.name().toLowerCase(Locale.ROOT),
+                        cause.description(),
+                        monthly(mean.of(cause)),
+                        monthly(recent.of(cause))))
+                .toList();
     }
 
-    private void addServers(ArrayNode json) {
-        servers.stream().sorted(Comparator.comparing(ServerUsage::address)).forEach(server -> {
-            ObjectNode entry = json.addObject().put("address", server.address()).put("seconds", server.seconds());
-            putPrices(entry, server.mean().sum(), server.recent().sum());
-            server.peak().ifPresent(peak -> putPeak(entry, peak));
-        });
+    private static Cost.Server server(ServerUsage server) {
+        return new Cost.Server(
+                server.address(),
+                server.seconds(),
+                monthly(server.mean().sum()),
+                monthly(server.recent().sum()),
+                server.peak().map(peak -> units(peak.writeUnits())),
+                server.peak().map(peak -> units(peak.readUnits())));
     }
 
-    private static void putCapacity(ObjectNode json, Requests peak, RequestsByCause mean) {
+    private static Cost.Capacity capacity(Requests peak, RequestsByCause mean) {
         FixedCapacity advised = FixedCapacity.advisedFor(peak, mean);
         BigDecimal onDemand = cents(mean.sum().tableDollarsPerMonth());
         BigDecimal fixed = cents(advised.dollarsPerMonth());
-        putPeak(json, peak);
-        json.put("write_units", advised.writeUnits())
-                .put("read_units", advised.readUnits())
-                .put("on_demand_dollars_per_month", onDemand)
-                .put("fixed_dollars_per_month", fixed)
-                .put("saved_dollars_per_month", onDemand.subtract(fixed));
+        return new Cost.Capacity(
+                units(peak.writeUnits()),
+                units(peak.readUnits()),
+                advised.writeUnits(),
+                advised.readUnits(),
+                onDemand,
+                fixed,
+                onDemand.subtract(fixed));
     }
 
-    private void addClients(ArrayNode json) {
+    private List<Cost.Client> clients() {
         List<EarlyClient> all =
                 servers.stream().flatMap(server -> server.clients().stream()).toList();
-        EarlyClient.top(all)
-                .forEach(client -> json.addObject()
-                        .put("client_id", client.key().clientId())
-                        .put("address", client.key().address())
-                        .put("cause", client.key().cause())
-                        .put("slowed_by_ceiling", client.slowedByCeiling())
-                        .put("requests", client.requests())
-                        .put(
-                                "last_request",
-                                client.last().truncatedTo(ChronoUnit.SECONDS).toString()));
+        return EarlyClient.top(all).stream()
+                .map(client -> new Cost.Client(
+                        client.key().clientId(),
+                        client.key().address(),
+                        client.key().cause(),
+                        client.slowedByCeiling(),
+                        client.requests(),
+                        client.last().truncatedTo(ChronoUnit.SECONDS).toString()))
+                .toList();
     }
 
-    private static void putPrices(ObjectNode json, Requests mean, Requests recent) {
-        json.put("dollars_per_month", cents(mean.dollarsPerMonth()))
-                .put("recent_dollars_per_month", cents(recent.dollarsPerMonth()));
+    private static BigDecimal monthly(Requests requests) {
+        return cents(requests.dollarsPerMonth());
     }
 
-    private static void putPeak(ObjectNode json, Requests peak) {
-        json.put("peak_write_units", ServerUsage.rounded(peak.writeUnits(), 1))
-                .put("peak_read_units", ServerUsage.rounded(peak.readUnits(), 1));
+    private static BigDecimal units(double perSecond) {
+        return ServerUsage.rounded(perSecond, 1);
     }
 
     private static BigDecimal cents(double dollars) {

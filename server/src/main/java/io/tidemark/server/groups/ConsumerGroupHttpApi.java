@@ -1,7 +1,5 @@
 package io.tidemark.server.groups;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Log;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
@@ -15,6 +13,15 @@ import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import io.tidemark.server.kafka.admin.AuthorizedOperations;
+import io.tidemark.wire.ConsumerBacklog;
+import io.tidemark.wire.ConsumerData;
+import io.tidemark.wire.ConsumerGroup;
+import io.tidemark.wire.ConsumerGroupLagSummary;
+import io.tidemark.wire.ConsumerGroupList;
+import io.tidemark.wire.ConsumerGroupOffsetList;
+import io.tidemark.wire.ConsumerLag;
+import io.tidemark.wire.ConsumerLagList;
+import io.tidemark.wire.ConsumerList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,7 +82,9 @@ public final class ConsumerGroupHttpApi {
     Map<String, RouteHandler> byId() {
         return Map.ofEntries(
                 Map.entry("listConsumerGroups", handler(request -> list(request.permissions()))),
-                Map.entry("getConsumerGroup", handler(request -> describe(group(request), request.permissions()))),
+                Map.entry(
+                        "getConsumerGroup",
+                        handler(request -> describe(group(request), request.permissions(), Optional.empty()))),
                 Map.entry("listTopicConsumerGroups", handler(this::listOfTopic)),
                 Map.entry("deleteConsumerGroup", replying(this::delete)),
                 Map.entry("listConsumers", handler(request -> consumers(group(request), request.permissions()))),
@@ -90,7 +99,7 @@ public final class ConsumerGroupHttpApi {
                 Map.entry("resetConsumerGroupOffsets", handler(this::reset)));
     }
 
-    private static RouteHandler handler(Operation<ObjectNode> operation) {
+    private static RouteHandler handler(Operation<Record> operation) {
         return replying(request -> ApiReply.json(200, operation.answer(request)));
     }
 
@@ -117,20 +126,20 @@ public final class ConsumerGroupHttpApi {
                 .orElseThrow();
     }
 
-    private ObjectNode list(PermissionChecker permissions) throws ExecutionException, InterruptedException {
-        List<ObjectNode> all = new ArrayList<>();
+    private ConsumerGroupList list(PermissionChecker permissions) throws ExecutionException, InterruptedException {
+        List<ConsumerGroup> all = new ArrayList<>();
         boolean seesAll = permissions.allowsOnCluster(AclOperation.DESCRIBE);
         List<String> ids = groups.ids().stream()
                 .filter(id -> seesAll || permissions.allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
                 .toList();
         Map<String, ConsumerGroupDescription> described = groups.describe(checkLength(ids));
-        ids.forEach(
-                id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group, permissions))));
-        return cluster.list(COLLECTION, "KafkaConsumerGroupList", all);
+        ids.forEach(id -> Optional.ofNullable(described.get(id))
+                .ifPresent(group -> all.add(describe(group, permissions, Optional.empty()))));
+        return new ConsumerGroupList(cluster.list(COLLECTION), all);
     }
 
     /** Lists the groups that have committed an offset in a topic, each with its lag there. */
-    private ObjectNode listOfTopic(ApiRequest request) throws ExecutionException, InterruptedException {
+    private ConsumerGroupList listOfTopic(ApiRequest request) throws ExecutionException, InterruptedException {
         HttpErrorConverter.valueOf(log.topics().describe(request.topic()));
         List<String> visible = groups.ids().stream()
                 .filter(id -> request.permissions().allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
@@ -139,12 +148,12 @@ public final class ConsumerGroupHttpApi {
         lagReader
                 .lags(visible, request.topic().value()::equals)
                 .forEach(lag -> lags.merge(lag.groupId(), lag.records(), Long::sum));
-        List<ObjectNode> readers = groups.describe(checkLength(List.copyOf(lags.keySet()))).values().stream()
+        List<ConsumerGroup> readers = groups.describe(checkLength(List.copyOf(lags.keySet()))).values().stream()
                 .sorted(Comparator.comparing(ConsumerGroupDescription::groupId))
-                .map(group -> describe(group, request.permissions()).put("lag", lags.get(group.groupId())))
+                .map(group -> describe(group, request.permissions(), Optional.ofNullable(lags.get(group.groupId()))))
                 .toList();
-        return RestResourcePathAndName.topic(clusterId, request.topic())
-                .list(COLLECTION, "KafkaConsumerGroupList", readers);
+        return new ConsumerGroupList(
+                RestResourcePathAndName.topic(clusterId, request.topic()).list(COLLECTION), readers);
     }
 
     private static <T> List<T> checkLength(List<T> entries) {
@@ -170,7 +179,7 @@ public final class ConsumerGroupHttpApi {
         return ApiReply.noContent();
     }
 
-    private ObjectNode reset(ApiRequest request) throws ExecutionException, InterruptedException {
+    private ConsumerGroupOffsetList reset(ApiRequest request) throws ExecutionException, InterruptedException {
         String body = request.body().utf8();
         GroupOffsetResetRequest reset = GroupOffsetResetRequest.read(body);
         request.permissions().require(AclOperation.READ, ResourceType.TOPIC, reset.topic());
@@ -185,45 +194,40 @@ public final class ConsumerGroupHttpApi {
                                 moved.entrySet(),
                                 each -> each.getKey().partition(),
                                 Map.Entry::getValue));
-        return resource(id(request))
-                .list(
-                        "offsets:reset",
-                        "KafkaConsumerGroupOffsetList",
-                        reset.report().rows(reset.topic()));
+        return new ConsumerGroupOffsetList(
+                resource(id(request)).list("offsets:reset"), reset.report().moves(reset.topic()));
     }
 
     private RestResourcePathAndName resource(String groupId) {
         return cluster.child(COLLECTION, "consumer-group", groupId);
     }
 
-    private ObjectNode describe(ConsumerGroupDescription group, PermissionChecker permissions) {
+    private ConsumerGroup describe(ConsumerGroupDescription group, PermissionChecker permissions, Optional<Long> lag) {
         RestResourcePathAndName resource = resource(group.groupId());
-        ObjectNode json = describe(resource, "KafkaConsumerGroup", group)
-                .put("is_simple", group.isSimpleConsumerGroup())
-                .put("partition_assignor", group.partitionAssignor())
-                .put("state", group.groupState().name())
-                .put("consumer_count", group.members().size());
-        AuthorizedOperations.names(permissions.caller().permissions(), ResourceType.GROUP, group.groupId())
-                .forEach(json.putArray("authorized_operations")::add);
-        resource.putRelated(json, "consumers");
-        resource.putRelated(json, "lags");
-        resource.putRelated(json, "lag_summary", "lag-summary");
-        cluster.putRelated(json, "coordinator", "brokers/" + group.coordinator().id());
-        return json;
+        return new ConsumerGroup(
+                resource.metadata(),
+                clusterId,
+                group.groupId(),
+                group.isSimpleConsumerGroup(),
+                group.partitionAssignor(),
+                group.groupState().name(),
+                group.members().size(),
+                AuthorizedOperations.names(permissions.caller().permissions(), ResourceType.GROUP, group.groupId()),
+                resource.related("consumers"),
+                resource.related("lags"),
+                resource.related("lag-summary"),
+                cluster.related("brokers/" + group.coordinator().id()),
+                lag);
     }
 
-    private ObjectNode describe(RestResourcePathAndName resource, String kind, ConsumerGroupDescription group) {
-        return resource.describe(kind).put("cluster_id", clusterId).put("consumer_group_id", group.groupId());
-    }
-
-    private ObjectNode consumers(ConsumerGroupDescription group, PermissionChecker permissions) {
-        List<ObjectNode> members = group.members().stream()
+    private ConsumerList consumers(ConsumerGroupDescription group, PermissionChecker permissions) {
+        List<ConsumerData> members = group.members().stream()
                 .map(member -> consumer(group, member, permissions))
                 .toList();
-        return resource(group.groupId()).list("consumers", "KafkaConsumerList", members);
+        return new ConsumerList(resource(group.groupId()).list("consumers"), members);
     }
 
-    private ObjectNode consumer(ApiRequest request) throws ExecutionException, InterruptedException {
+    private ConsumerData consumer(ApiRequest request) throws ExecutionException, InterruptedException {
         ConsumerGroupDescription group = group(request);
         return group.members().stream()
                 .filter(member -> member.consumerId().equals(request.variable("consumer_id")))
@@ -232,59 +236,50 @@ public final class ConsumerGroupHttpApi {
                 .orElseThrow(() -> new HttpErrorException(new HttpError(40400, "The group has no such member.")));
     }
 
-    private ObjectNode consumer(
+    private ConsumerData consumer(
             ConsumerGroupDescription group, MemberDescription member, PermissionChecker permissions) {
-        ObjectNode json = describe(resource(group, member), "KafkaConsumer", group);
-        putMember(json, "", Optional.of(member));
-        json.put("host", member.host());
-        ArrayNode assignments = json.putArray("assignments");
-        member.assignment().topicPartitions().stream()
+        List<ConsumerData.Assignment> assignments = member.assignment().topicPartitions().stream()
                 .filter(partition -> permissions.maySeeTopic(partition.topic()))
                 .sorted(Comparator.comparing(TopicPartition::toString))
-                .forEach(partition -> assignments
-                        .addObject()
-                        .put("topic_name", partition.topic())
-                        .put("partition_id", partition.partition()));
-        return json;
+                .map(partition -> new ConsumerData.Assignment(partition.topic(), partition.partition()))
+                .toList();
+        return new ConsumerData(
+                resource(group, member).metadata(),
+                clusterId,
+                group.groupId(),
+                member.consumerId(),
+                member.groupInstanceId().orElse(null),
+                member.clientId(),
+                member.host(),
+                assignments);
     }
 
     private RestResourcePathAndName resource(ConsumerGroupDescription group, MemberDescription member) {
         return resource(group.groupId()).child("consumers", "consumer", member.consumerId());
     }
 
-    private static void putMember(ObjectNode json, String prefix, Optional<MemberDescription> member) {
-        json.put(
-                        prefix + "consumer_id",
-                        member.map(MemberDescription::consumerId).orElse(null))
-                .put(
-                        prefix + "instance_id",
-                        member.flatMap(MemberDescription::groupInstanceId).orElse(null))
-                .put(
-                        prefix + "client_id",
-                        member.map(MemberDescription::clientId).orElse(null));
-    }
-
-    private ObjectNode lags(ConsumerGroupDescription group, PermissionChecker permissions)
+    private ConsumerLagList lags(ConsumerGroupDescription group, PermissionChecker permissions)
             throws ExecutionException, InterruptedException {
         Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
-        List<ObjectNode> all = checkLength(lagReader.lags(group.groupId(), permissions::maySeeTopic)).stream()
+        List<ConsumerLag> all = checkLength(lagReader.lags(group.groupId(), permissions::maySeeTopic)).stream()
                 .map(lag -> lag(group, lag, readers))
                 .toList();
-        return resource(group.groupId()).list("lags", "KafkaConsumerLagList", all);
+        return new ConsumerLagList(resource(group.groupId()).list("lags"), all);
     }
 
     /** Works like {@link #lags}, but also lists the partitions without a commit, which Confluent's API leaves out. */
-    private ObjectNode backlog(ConsumerGroupDescription group, PermissionChecker permissions)
+    private ConsumerBacklog backlog(ConsumerGroupDescription group, PermissionChecker permissions)
             throws ExecutionException, InterruptedException {
         Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
         List<Lag> lags = lagReader.backlog(
                 group.groupId(), readers.keySet(), permissions::maySeeTopic, ConsumerGroupHttpApi::checkLength);
-        List<ObjectNode> all =
-                lags.stream().map(lag -> lag(group, lag, readers)).toList();
-        return resource(group.groupId()).list("backlog", "KafkaConsumerBacklog", all);
+        List<ConsumerBacklog.Partition> all = lags.stream()
+                .map(lag -> ConsumerBacklog.Partition.of(lag(group, lag, readers), lag.hasCommit()))
+                .toList();
+        return new ConsumerBacklog(resource(group.groupId()).list("backlog"), all);
     }
 
-    private ObjectNode lag(ApiRequest request) throws ExecutionException, InterruptedException {
+    private ConsumerLag lag(ApiRequest request) throws ExecutionException, InterruptedException {
         request.permissions().require(AclOperation.DESCRIBE, ResourceType.TOPIC, request.variable("topic_name"));
         TopicPartition asked =
                 new TopicPartition(request.topic().value(), request.partition().partition());
@@ -297,21 +292,22 @@ public final class ConsumerGroupHttpApi {
                         new HttpError(40400, "The group has no committed offset for this partition.")));
     }
 
-    private ObjectNode lag(ConsumerGroupDescription group, Lag lag, Map<TopicPartition, MemberDescription> readers) {
+    private ConsumerLag lag(ConsumerGroupDescription group, Lag lag, Map<TopicPartition, MemberDescription> readers) {
         RestResourcePathAndName topic =
                 resource(group.groupId()).child("lags", "lag", lag.partition().topic());
-        ObjectNode json = describe(partition(topic, lag), "KafkaConsumerLag", group)
-                .put("topic_name", lag.partition().topic())
-                .put("partition_id", lag.partition().partition())
-                .put("current_offset", lag.committed())
-                .put("log_end_offset", lag.end())
-                .put("lag", lag.records());
-        putMember(json, "", Optional.ofNullable(readers.get(lag.partition())));
-        if (!lag.hasCommit()) {
-            // Such a partition has no resource of its own to link to.
-            json.putNull("current_offset").remove(List.of("kind", "metadata"));
-        }
-        return json;
+        Optional<MemberDescription> reader = Optional.ofNullable(readers.get(lag.partition()));
+        return new ConsumerLag(
+                partition(topic, lag).metadata(),
+                clusterId,
+                group.groupId(),
+                lag.partition().topic(),
+                lag.partition().partition(),
+                lag.committed(),
+                lag.end(),
+                lag.records(),
+                reader.map(MemberDescription::consumerId).orElse(null),
+                reader.flatMap(MemberDescription::groupInstanceId).orElse(null),
+                reader.map(MemberDescription::clientId).orElse(null));
     }
 
     private static RestResourcePathAndName partition(RestResourcePathAndName topic, Lag lag) {
@@ -319,29 +315,32 @@ public final class ConsumerGroupHttpApi {
                 "partitions", "partition", Integer.toString(lag.partition().partition()));
     }
 
-    private ObjectNode summary(ConsumerGroupDescription group, PermissionChecker permissions)
+    private ConsumerGroupLagSummary summary(ConsumerGroupDescription group, PermissionChecker permissions)
             throws ExecutionException, InterruptedException {
         List<Lag> lags = lagReader.lags(group.groupId(), permissions::maySeeTopic);
         Optional<Lag> largest = lags.stream().max(Comparator.comparingLong(Lag::records));
         Optional<MemberDescription> reader =
                 largest.map(Lag::partition).map(ConsumerGroupStateReader.readers(group)::get);
-        ObjectNode json = describe(resource(group.groupId()).part("lag-summary"), "KafkaConsumerGroupLagSummary", group)
-                .put(
-                        "max_lag_topic_name",
-                        largest.map(lag -> lag.partition().topic()).orElse(null))
-                .put(
-                        "max_lag_partition_id",
-                        largest.map(lag -> lag.partition().partition()).orElse(null))
-                .put("max_lag", largest.map(Lag::records).orElse(0L))
-                .put("total_lag", lags.stream().mapToLong(Lag::records).sum())
-                .putNull("max_lag_consumer")
-                .putNull("max_lag_partition");
-        putMember(json, "max_lag_", reader);
-        reader.ifPresent(member -> resource(group, member).putLink(json, "max_lag_consumer"));
-        largest.ifPresent(lag -> partition(
-                        cluster.child("topics", "topic", lag.partition().topic()), lag)
-                .putLink(json, "max_lag_partition"));
-        return json;
+        return new ConsumerGroupLagSummary(
+                resource(group.groupId()).part("lag-summary").metadata(),
+                clusterId,
+                group.groupId(),
+                largest.map(lag -> lag.partition().topic()).orElse(null),
+                largest.map(lag -> lag.partition().partition()).orElse(null),
+                largest.map(Lag::records).orElse(0L),
+                lags.stream().mapToLong(Lag::records).sum(),
+                reader.map(member -> resource(group, member).link()).orElse(null),
+                largest.map(lag -> partition(
+                                        cluster.child(
+                                                "topics",
+                                                "topic",
+                                                lag.partition().topic()),
+                                        lag)
+                                .link())
+                        .orElse(null),
+                reader.map(MemberDescription::consumerId).orElse(null),
+                reader.flatMap(MemberDescription::groupInstanceId).orElse(null),
+                reader.map(MemberDescription::clientId).orElse(null));
     }
 
     private static HttpError error(Throwable failure) {

@@ -1,12 +1,10 @@
 package io.tidemark.server.groups;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Log;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.json.JsonFieldReader;
+import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.SeekReport;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.common.KafkaError;
@@ -20,6 +18,7 @@ import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.topic.TopicName;
+import io.tidemark.wire.OffsetReset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -49,15 +48,13 @@ record GroupOffsetResetRequest(
         SeekReport report) {
 
     static GroupOffsetResetRequest read(String text) {
-        JsonFieldReader body = JsonFieldReader.ofBody(
-                text,
-                List.of("topic_name", "partition_id", "timestamp", "offset", "partitions", "validate_only", "allow"));
-        Optional<Integer> partition = partitionId(body);
-        Optional<Long> timestamp = body.value("timestamp")
+        OffsetReset reset = RequestBinder.read(text, OffsetReset.class);
+        Optional<Integer> partition = reset.partitionId();
+        Optional<Long> timestamp = reset.timestamp()
                 .map(value -> TimestampParser.parse(value.asText())
-                        .orElseThrow(() -> body.invalid("timestamp", TimestampParser.EXPECTED)));
-        Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
-        Map<Integer, Long> offsets = listedOffsets(body);
+                        .orElseThrow(() -> RequestBinder.invalid("timestamp", TimestampParser.EXPECTED)));
+        Optional<Long> offset = reset.offset();
+        Map<Integer, Long> offsets = listedOffsets(reset.partitions());
         boolean isClear = offsets.isEmpty()
                 ? timestamp.isPresent() != offset.isPresent() && (offset.isEmpty() || partition.isPresent())
                 : timestamp.isEmpty() && offset.isEmpty() && partition.isEmpty();
@@ -67,28 +64,23 @@ record GroupOffsetResetRequest(
         }
         offset.ifPresent(next -> offsets.put(partition.orElseThrow(), next));
         return new GroupOffsetResetRequest(
-                body.required("topic_name", body.text("topic_name")),
+                reset.topicName(),
                 partition,
                 timestamp,
                 offsets,
-                new SeekReport(body));
+                new SeekReport(timestamp.isPresent(), reset.validateOnly().orElse(false), reset.allow()));
     }
 
-    private static Map<Integer, Long> listedOffsets(JsonFieldReader body) {
+    private static Map<Integer, Long> listedOffsets(List<OffsetReset.Partition> partitions) {
         Map<Integer, Long> offsets = new HashMap<>();
-        for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
-            JsonFieldReader entry =
-                    JsonFieldReader.of("partitions[" + offsets.size() + "]", node, List.of("partition_id", "offset"));
-            long offset = entry.required("offset", entry.number("offset", 0, Long.MAX_VALUE));
-            if (offsets.put(entry.required("partition_id", partitionId(entry)), offset) != null) {
-                throw entry.invalid("partition_id", "a partition that appears only once in the list");
+        for (OffsetReset.Partition entry : partitions) {
+            if (offsets.containsKey(entry.partitionId())) {
+                throw RequestBinder.invalid(
+                        "partitions", offsets.size(), "partition_id", "a partition that appears only once in the list");
             }
+            offsets.put(entry.partitionId(), entry.offset());
         }
         return offsets;
-    }
-
-    private static Optional<Integer> partitionId(JsonFieldReader fields) {
-        return fields.number("partition_id", 0, Integer.MAX_VALUE).map(Long::intValue);
     }
 
     /** Moves the committed offsets of the group, and returns the new offsets. Fails if the group has members. */

@@ -1,12 +1,9 @@
 package io.tidemark.server.overview;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Permissions;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.delivery.SubscriptionService;
@@ -15,6 +12,10 @@ import io.tidemark.server.kafka.admin.AuthorizedOperations;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.runtime.Release;
+import io.tidemark.wire.Rights;
+import io.tidemark.wire.ServerList;
+import io.tidemark.wire.SubscriptionNameList;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,58 +54,53 @@ public final class OverviewRoutes {
         Permissions caller = checker.caller().permissions();
         boolean mayCreate = checker.allowsOnCluster(AclOperation.CREATE)
                 || caller.allowsAny(AclOperation.CREATE, ResourceType.TOPIC);
-        ObjectNode json = cluster.part("rights")
-                .describe("Rights")
-                .put("may_create_topics", mayCreate)
-                .put(
-                        "may_create_queues",
-                        caller.allowsAny(AclOperation.READ, ResourceType.TOPIC)
-                                && caller.allowsAny(AclOperation.READ, ResourceType.GROUP))
-                .put("may_register_schemas", caller.allowsAny(AclOperation.WRITE, ResourceType.TOPIC));
-        ArrayNode onCluster = json.putArray("cluster_operations");
-        AuthorizedOperations.names(caller, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
-                .forEach(onCluster::add);
+        boolean mayCreateQueues = caller.allowsAny(AclOperation.READ, ResourceType.TOPIC)
+                && caller.allowsAny(AclOperation.READ, ResourceType.GROUP);
+        List<String> onCluster =
+                new ArrayList<>(AuthorizedOperations.names(caller, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
         // Kafka does not list this operation for the cluster, but it allows to delete each topic.
         if (checker.allowsOnCluster(AclOperation.DELETE)) {
             onCluster.add(AclOperation.DELETE.name());
         }
-        request.query()
-                .text("topic_name")
-                .ifPresent(topic -> AuthorizedOperations.names(caller, ResourceType.TOPIC, topic)
-                        .forEach(json.putArray("topic_operations")::add));
-        request.query()
-                .text("group_id")
-                .ifPresent(group -> AuthorizedOperations.names(caller, ResourceType.GROUP, group)
-                        .forEach(json.putArray("group_operations")::add));
-        return ApiReply.json(200, json);
+        Rights rights = new Rights(
+                cluster.part("rights").metadata(),
+                mayCreate,
+                mayCreateQueues,
+                caller.allowsAny(AclOperation.WRITE, ResourceType.TOPIC),
+                onCluster,
+                request.query()
+                        .text("topic_name")
+                        .map(topic -> AuthorizedOperations.names(caller, ResourceType.TOPIC, topic)),
+                request.query()
+                        .text("group_id")
+                        .map(group -> AuthorizedOperations.names(caller, ResourceType.GROUP, group)));
+        return ApiReply.json(200, rights);
     }
 
     private ApiReply listServers() {
-        List<ObjectNode> live = servers.all().stream().map(this::server).toList();
-        ObjectNode json = cluster.list("servers", "ServerList", live);
-        json.put("version", Release.VERSION);
-        certificate.ifPresent(
-                files -> json.put("certificate_expiry", files.current().expiry().toString()));
-        return ApiReply.json(200, json);
+        List<ServerList.Server> live = servers.all().stream().map(this::server).toList();
+        Optional<String> expiry =
+                certificate.map(files -> files.current().expiry().toString());
+        return ApiReply.json(200, new ServerList(cluster.list("servers"), live, Release.VERSION, expiry));
     }
 
-    private ObjectNode server(Broker server) {
-        return StrictJsonMapper.object()
-                .put("broker_id", server.id())
-                .put("address", server.host() + ":" + server.port())
-                .put("rack", server.rack().orElse(null))
-                .put("is_self", server.equals(servers.self()));
+    private ServerList.Server server(Broker server) {
+        return new ServerList.Server(
+                server.id(),
+                server.host() + ":" + server.port(),
+                server.rack().orElse(null),
+                server.equals(servers.self()));
     }
 
     private ApiReply listSubscriptions(PermissionChecker permissions) {
-        List<ObjectNode> names =
+        List<SubscriptionNameList.Name> names =
                 subscriptions
                         .listAll(topic -> permissions.allows(AclOperation.READ, ResourceType.TOPIC, topic.value()))
                         .stream()
-                        .map(subscription -> StrictJsonMapper.object()
-                                .put("topic_name", subscription.topic().value())
-                                .put("subscription_name", subscription.name().value()))
+                        .map(subscription -> new SubscriptionNameList.Name(
+                                subscription.topic().value(),
+                                subscription.name().value()))
                         .toList();
-        return ApiReply.json(200, cluster.list("subscriptions", "SubscriptionNameList", names));
+        return ApiReply.json(200, new SubscriptionNameList(cluster.list("subscriptions"), names));
     }
 }

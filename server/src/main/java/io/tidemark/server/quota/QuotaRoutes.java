@@ -1,8 +1,6 @@
 package io.tidemark.server.quota;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorException;
@@ -11,10 +9,13 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.cluster.access.QuotaStore.Alteration;
+import io.tidemark.wire.QuotaData;
+import io.tidemark.wire.QuotaList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -39,32 +40,29 @@ public final class QuotaRoutes {
     }
 
     private ApiReply list() {
-        List<ObjectNode> stored = quotas.load().entrySet().stream()
-                .map(entry -> json(entry.getKey(), entry.getValue()))
-                .sorted(Comparator.comparing(
-                                (ObjectNode json) -> json.path(USER).asText(""))
-                        .thenComparing(json -> json.path(CLIENT_ID).asText("")))
+        List<QuotaData> stored = quotas.load().entrySet().stream()
+                .map(entry -> quota(entry.getKey(), entry.getValue()))
+                .sorted(Comparator.comparing((QuotaData quota) -> Objects.requireNonNullElse(quota.userName(), ""))
+                        .thenComparing(quota -> Objects.requireNonNullElse(quota.clientId(), "")))
                 .toList();
-        ObjectNode json = cluster.list("quotas", "QuotaList", stored);
-        ArrayNode throttled = json.putArray("throttled");
-        quotas.throttled()
-                .forEach(each -> throttled
-                        .addObject()
-                        .put(USER, each.user().isEmpty() ? null : each.user())
-                        .put(CLIENT_ID, each.clientId().isEmpty() ? null : each.clientId())
-                        .put("quota", each.quota())
-                        .put("byte_rate", each.throttling().limit())
-                        .put("throttled_ms", each.throttling().totalMs())
-                        .put("throttled_until", each.throttling().until().toString()));
-        return ApiReply.json(200, json);
+        List<QuotaList.Throttled> throttled = quotas.throttled()
+                .map(each -> new QuotaList.Throttled(
+                        each.user().isEmpty() ? null : each.user(),
+                        each.clientId().isEmpty() ? null : each.clientId(),
+                        each.quota(),
+                        each.throttling().limit(),
+                        each.throttling().totalMs(),
+                        each.throttling().until().toString()))
+                .toList();
+        return ApiReply.json(200, new QuotaList(cluster.list("quotas"), stored, throttled));
     }
 
-    private static ObjectNode json(Map<String, String> entity, Map<String, Long> rates) {
-        ObjectNode json = StrictJsonMapper.object()
-                .put(USER, entity.get(ClientQuotaEntity.USER))
-                .put(CLIENT_ID, entity.get(ClientQuotaEntity.CLIENT_ID));
-        ClientQuotas.NAMES.forEach(name -> json.put(name, rates.get(name)));
-        return json;
+    private static QuotaData quota(Map<String, String> entity, Map<String, Long> rates) {
+        return new QuotaData(
+                entity.get(ClientQuotaEntity.USER),
+                entity.get(ClientQuotaEntity.CLIENT_ID),
+                rates.get(ClientQuotas.PRODUCER_RATE),
+                rates.get(ClientQuotas.CONSUMER_RATE));
     }
 
     private ApiReply alter(ApiRequest request) {

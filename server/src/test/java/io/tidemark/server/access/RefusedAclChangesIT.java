@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.server.http.SecureHttpClient;
+import io.tidemark.wire.AclBatch;
+import io.tidemark.wire.WireJson;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,7 +107,8 @@ final class RefusedAclChangesIT {
     }
 
     private static HttpResponse<String> post(String path, List<AclBinding> acls) {
-        return http.send("POST", path, "{'data':" + AclJson.write(acls) + "}");
+        return http.send(
+                "POST", path, WireJson.tree(new AclBatch(AclJson.write(acls))).toString());
     }
 
     private static List<AclBinding> denial(String user, String host) {

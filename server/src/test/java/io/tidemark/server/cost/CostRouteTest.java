@@ -21,6 +21,8 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.wire.Metadata;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -237,9 +239,7 @@ final class CostRouteTest {
 
         /** Returns the answer of the route, which must match the API description. */
         JsonNode report() {
-            ObjectNode json = StrictJsonMapper.object().put("kind", "Cost");
-            json.putObject("metadata");
-            route.report().writeTo(json);
+            ObjectNode json = WireJson.tree(route.report().response(new Metadata("/cost", "cost")));
             assertThat(DESCRIPTION.answerErrors("getCost", 200, "application/json", List.of(json)))
                     .isEmpty();
             return json;

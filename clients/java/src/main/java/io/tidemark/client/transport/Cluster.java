@@ -1,6 +1,7 @@
 package io.tidemark.client.transport;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.util.Map;
 
@@ -19,6 +20,11 @@ public interface Cluster {
 
     /** Throws {@link #strangeAnswer} unless this is JSON. */
     JsonNode parse(byte[] json);
+
+    /** Throws {@link #strangeAnswer} unless this is the JSON of such a record. */
+    default <T extends Record> T parse(byte[] json, Class<T> type) {
+        return WireJson.read(parse(json), type).orElseThrow(this::strangeAnswer);
+    }
 
     RuntimeException strangeAnswer();
 

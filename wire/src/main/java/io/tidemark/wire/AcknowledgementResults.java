@@ -1,0 +1,11 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/**
+ * The outcomes of a batch of acknowledgements.
+ *
+ * @param results One for each acknowledgement, in the same order.
+ */
+@Kind("KafkaAcknowledgementResults")
+public record AcknowledgementResults(List<AcknowledgementResult> results) implements Resource {}

@@ -1,0 +1,7 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** All ACLs. */
+@Kind("KafkaAclList")
+public record AclList(ListMetadata metadata, List<AclRule> data) implements ResourceList<AclRule> {}

@@ -1,0 +1,4 @@
+package io.tidemark.wire;
+
+/** Sets one config. */
+public record ConfigValue(String value) implements Request {}

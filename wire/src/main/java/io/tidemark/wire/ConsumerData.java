@@ -1,0 +1,20 @@
+package io.tidemark.wire;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A member of a consumer group. */
+@Kind("KafkaConsumer")
+public record ConsumerData(
+        Metadata metadata,
+        String clusterId,
+        String consumerGroupId,
+        @Nullable String consumerId,
+        @Nullable String instanceId,
+        @Nullable String clientId,
+        String host,
+        List<Assignment> assignments)
+        implements Resource {
+    /** A partition that is assigned to the member. */
+    public record Assignment(String topicName, @PartitionId int partitionId) {}
+}

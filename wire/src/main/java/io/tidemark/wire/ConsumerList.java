@@ -1,0 +1,7 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** The members of a consumer group. */
+@Kind("KafkaConsumerList")
+public record ConsumerList(ListMetadata metadata, List<ConsumerData> data) implements ResourceList<ConsumerData> {}

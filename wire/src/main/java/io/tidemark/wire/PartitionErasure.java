@@ -1,0 +1,9 @@
+package io.tidemark.wire;
+
+/**
+ * The result of an erasure request for a partition.
+ *
+ * @param offset The offset of the tombstone.
+ */
+public record PartitionErasure(
+        @PartitionId int partitionId, @Offset long offset) {}

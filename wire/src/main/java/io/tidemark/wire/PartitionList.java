@@ -1,0 +1,7 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** All partitions of a topic. */
+@Kind("KafkaPartitionList")
+public record PartitionList(ListMetadata metadata, List<PartitionData> data) implements ResourceList<PartitionData> {}

@@ -1,0 +1,8 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** One page of a topic's subscriptions. */
+@Kind("KafkaSubscriptionList")
+public record SubscriptionList(ListMetadata metadata, List<SubscriptionData> data)
+        implements ResourceList<SubscriptionData> {}

@@ -1,0 +1,7 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** One page of Iceberg tables. */
+@Kind("KafkaTableList")
+public record TableList(ListMetadata metadata, List<TableData> data) implements ResourceList<TableData> {}

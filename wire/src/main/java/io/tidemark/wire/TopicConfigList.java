@@ -1,0 +1,8 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** All configs of a topic. */
+@Kind("KafkaTopicConfigList")
+public record TopicConfigList(ListMetadata metadata, List<TopicConfigData> data)
+        implements ResourceList<TopicConfigData> {}

@@ -1,0 +1,7 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** One page of topics. */
+@Kind("KafkaTopicList")
+public record TopicList(ListMetadata metadata, List<TopicData> data) implements ResourceList<TopicData> {}

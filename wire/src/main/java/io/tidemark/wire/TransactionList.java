@@ -1,0 +1,8 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** One page of transactional ids. */
+@Kind("KafkaTransactionList")
+public record TransactionList(ListMetadata metadata, List<TransactionData> data)
+        implements ResourceList<TransactionData> {}

@@ -1,0 +1,10 @@
+package io.tidemark.wire;
+
+import java.util.List;
+
+/** All users. */
+@Kind("UserList")
+public record UserList(ListMetadata metadata, List<UserList.User> data) implements ResourceList<UserList.User> {
+    /** One user. */
+    public record User(String userName) {}
+}
