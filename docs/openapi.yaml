@@ -2907,7 +2907,7 @@ paths:
             application/json:
               schema:
                 type: array
-                items: {type: object, required: [context, id], properties: {context: {type: string}, id: {type: integer}}}
+                items: {$ref: "#/components/schemas/ContextAndId"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         default: {$ref: "#/components/responses/RegistryError"}
   /v1/metadata/id:
@@ -2920,7 +2920,7 @@ paths:
           description: the cluster's ID is `scope.clusters.kafka-cluster`
           content:
             application/json:
-              schema: {type: object, required: [id, scope], properties: {id: {type: string}, scope: {type: object}}}
+              schema: {$ref: "#/components/schemas/RegistryId"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         default: {$ref: "#/components/responses/RegistryError"}
   /config:
@@ -3704,13 +3704,6 @@ components:
     SchemaType:
       type: string
       enum: [AVRO, JSON, PROTOBUF]
-    SchemaReference:
-      type: object
-      required: [name, subject, version]
-      properties:
-        name: {type: string, description: "the Avro type, the Protobuf import, or the address in a `$ref`"}
-        subject: {type: string}
-        version: {type: integer, description: -1 in a request means the latest}
     NewSchema:
       type: object
       required: [schema]
@@ -3722,69 +3715,12 @@ components:
         id: {type: integer, description: only for a registration in the mode IMPORT}
         version: {type: integer, description: "with `id`; the default is the next version"}
         guid: {type: string, description: "with `id`; the default is computed as Confluent's registry does"}
-    Registration:
-      type: object
-      required: [id, guid, subject, version]
-      properties:
-        id: {type: integer}
-        guid: {type: string}
-        subject: {type: string}
-        version: {type: integer}
-        warning: {type: string}
-    RegisteredSchema:
-      type: object
-      required: [id, guid, schemaType, schema]
-      properties:
-        id: {type: integer}
-        guid: {type: string}
-        schemaType: {$ref: "#/components/schemas/SchemaType"}
-        references: {type: array, items: {$ref: "#/components/schemas/SchemaReference"}}
-        metadata: {type: object}
-        schema: {type: string}
-    VersionName:
-      type: object
-      required: [subject, version]
-      properties:
-        subject: {type: string}
-        version: {type: integer}
-    SubjectVersion:
-      allOf:
-        - $ref: "#/components/schemas/VersionName"
-        - $ref: "#/components/schemas/RegisteredSchema"
-        - type: object
-          properties:
-            deleted: {type: boolean, description: present if the version is soft-deleted}
-            warning: {type: string}
-    Compatibility:
-      type: object
-      required: [is_compatible]
-      properties:
-        is_compatible: {type: boolean}
-        messages: {type: array, maxItems: 10, items: {type: string}, description: "each with version, path and cause"}
-        warning: {type: string}
     CompatibilityLevel:
       type: string
       enum: [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
     CompatibilityPolicy:
       type: string
       enum: [STRICT, LENIENT]
-    RegistryConfig:
-      type: object
-      required: [compatibilityLevel]
-      properties:
-        compatibilityLevel: {$ref: "#/components/schemas/CompatibilityLevel"}
-        compatibilityPolicy: {$ref: "#/components/schemas/CompatibilityPolicy"}
-    RegistryConfigChange:
-      type: object
-      properties:
-        compatibility: {$ref: "#/components/schemas/CompatibilityLevel"}
-        compatibilityPolicy: {$ref: "#/components/schemas/CompatibilityPolicy"}
-        warning: {type: string, readOnly: true, description: names the other settings of the request. They have no effect.}
-    RegistryMode:
-      type: object
-      required: [mode]
-      properties:
-        mode: {type: string, enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT]}
     QuotaChange:
       description: Changes the quota of a user, of a client id, or of both. A null rate is removed, and an absent one is kept.
       type: object
@@ -3805,11 +3741,6 @@ components:
       type: integer
       format: int64
       minimum: 0
-    TimestampOrNone:
-      description: epoch milliseconds; -1 means no timestamp
-      type: integer
-      format: int64
-      minimum: -1
     TimestampText:
       description: |
         Epoch milliseconds, a date (its start in UTC), or RFC 3339 with any offset; not before 1970. The seconds may be
@@ -3859,67 +3790,6 @@ components:
         | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
         | COMPACTED_TOPIC_HAS_RECORDS | a compacted topic cannot get more partitions while it has records |
       type: string
-    Problem:
-      type: object
-      required: [error_code, message]
-      properties:
-        error_code:
-          description: five digits; the first three are the HTTP status. An incompatible schema has 409.
-          type: integer
-          minimum: 409
-          maximum: 59999
-        message: {type: string}
-        kafka_error:
-          $ref: "#/components/schemas/KafkaError"
-        kafka_error_code: {type: integer}
-        error_name: {$ref: "#/components/schemas/ErrorName"}
-        field: {type: string, description: "only with UNKNOWN_FIELD and DECIMAL_MARK_NEEDED, or with a `reason`"}
-        reason:
-          description: |
-            What is wrong with `field`. For the `key` or `value` of a record, it is the message without the record's
-            position. For a query parameter or a field of the body, it is the part of the message that follows the name.
-          type: string
-        value: {type: string, description: only with DECIMAL_MARK_NEEDED}
-        needs:
-          description: only with CONSENT_NEEDED
-          type: array
-          items:
-            type: object
-            required: [allow, reason]
-            properties:
-              allow: {$ref: "#/components/schemas/Consent"}
-              reason: {type: string, description: a sentence for the user}
-            additionalProperties: false
-        error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
-        partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}
-        offset: {type: integer, format: int64}
-        record_errors:
-          description: the invalid records of a rejected batch
-          type: array
-          items:
-            type: object
-            required: [batch_index, message]
-            properties:
-              batch_index: {type: integer, minimum: 0}
-              message: {type: string}
-            additionalProperties: false
-      dependentRequired:
-        kafka_error: [kafka_error_code]
-        record_errors: [kafka_error]
-      unevaluatedProperties: false
-    OutOfRange:
-      type: object
-      required: [error_code, message, kafka_error, kafka_error_code, log_start_offset, high_watermark]
-      properties:
-        error_code: {const: 41600}
-        message: {type: string}
-        kafka_error: {const: OFFSET_OUT_OF_RANGE}
-        kafka_error_code: {const: 1}
-        log_start_offset:
-          $ref: "#/components/schemas/Offset"
-        high_watermark:
-          $ref: "#/components/schemas/Offset"
-      additionalProperties: false
     Delivery:
       description: A record whose text is too large for an answer has its key and value as BINARY.
       type: object
@@ -4109,15 +3979,6 @@ components:
         end_offset: {type: integer, format: int64, minimum: 0, description: the offset for whichever partition the entries go to}
         topic_id: {type: string, format: uuid, description: refuses a topic that was deleted and created again}
       additionalProperties: false
-    EndOffset:
-      type: object
-      required: [partition_id, offset]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        offset:
-          $ref: "#/components/schemas/Offset"
-      additionalProperties: false
     PayloadReport:
       type: object
       required: [type, size]
@@ -4290,68 +4151,31 @@ components:
                 $ref: "#/components/schemas/PayloadReport"
             additionalProperties: false
       additionalProperties: false
-    ProducedBatch:
+    FetchedRecord:
       type: object
-      required: [partition_id, base_offset, last_offset, log_append_time, log_start_offset]
+      required: [partition_id, offset, timestamp, timestamp_type, headers, key, value]
       properties:
-        warning:
-          $ref: "#/components/schemas/Warning"
         partition_id:
           $ref: "#/components/schemas/PartitionId"
-        base_offset:
+        offset:
           $ref: "#/components/schemas/Offset"
-        last_offset:
-          $ref: "#/components/schemas/Offset"
-        log_append_time:
-          description: '-1 unless the topic uses LogAppendTime'
-          allOf:
-            - $ref: "#/components/schemas/TimestampOrNone"
-        log_start_offset:
-          $ref: "#/components/schemas/Offset"
-      additionalProperties: false
-    RecordList:
-      type: object
-      required: [kind, high_watermark, last_stable_offset, log_start_offset, next_offset, data]
-      properties:
-        kind: {const: KafkaRecordList}
-        high_watermark:
-          $ref: "#/components/schemas/Offset"
-        last_stable_offset:
-          $ref: "#/components/schemas/Offset"
-        log_start_offset:
-          $ref: "#/components/schemas/Offset"
-        next_offset:
-          description: the offset for the next fetch
-          allOf:
-            - $ref: "#/components/schemas/Offset"
-        data:
+        timestamp: {type: integer, format: int64}
+        timestamp_type:
+          enum: [CreateTime, LogAppendTime]
+        headers:
           type: array
           items:
-            type: object
-            required: [partition_id, offset, timestamp, timestamp_type, headers, key, value]
-            properties:
-              partition_id:
-                $ref: "#/components/schemas/PartitionId"
-              offset:
-                $ref: "#/components/schemas/Offset"
-              timestamp: {type: integer, format: int64}
-              timestamp_type:
-                enum: [CreateTime, LogAppendTime]
-              headers:
-                type: array
-                items:
-                  $ref: "#/components/schemas/Header"
-              key:
-                $ref: "#/components/schemas/Payload"
-              value:
-                $ref: "#/components/schemas/Payload"
-              decoded_key:
-                $ref: "#/components/schemas/Decoded"
-              fields:
-                $ref: "#/components/schemas/SelectedFields"
-              decoded_value:
-                $ref: "#/components/schemas/Decoded"
-            additionalProperties: false
+            $ref: "#/components/schemas/Header"
+        key:
+          $ref: "#/components/schemas/Payload"
+        value:
+          $ref: "#/components/schemas/Payload"
+        decoded_key:
+          $ref: "#/components/schemas/Decoded"
+        fields:
+          $ref: "#/components/schemas/SelectedFields"
+        decoded_value:
+          $ref: "#/components/schemas/Decoded"
       additionalProperties: false
     RangeOrder:
       description: |
@@ -4498,147 +4322,6 @@ components:
         - $ref: "#/components/schemas/TimestampText"
         - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: only with a `zone` of `stats` or of a histogram}
         - type: "null"
-    RecordPage:
-      type: object
-      required: [kind, data]
-      properties:
-        kind: {const: KafkaRecordPage}
-        topic_id: {type: string, format: uuid, description: only with `end_offsets`}
-        compacted: {const: true, description: "only with `end_offsets`: the topic is compacted, so the written order decides the state of a key"}
-        end_offsets:
-          description: |
-            Where each selected partition ends for this read. With `read_committed`, that is the last stable offset. The first
-            page has it. With `follow`, so has each page after one with `caught_up`, unless it has `lost`. An event stream lacks it.
-            The read has returned each matching record below these offsets after its last page, or after a page with `caught_up`.
-            They say nothing about records that `from`, `to` or a search leave out. A read from `latest` begins at them.
-          type: array
-          items:
-            $ref: "#/components/schemas/EndOffset"
-        held_back:
-          $ref: "#/components/schemas/HeldBack"
-        page_token:
-          description: |
-            Only on the first page of a read with `follow` or `order=newest`, and without a token. It gives this page again.
-            Records that were deleted meanwhile are then in `lost`.
-          type: string
-        next_page_token:
-          description: absent only after the last page
-          type: string
-        caught_up:
-          description: true if a read with `follow` has nothing more for now; otherwise absent
-          type: boolean
-        retry_after_ms:
-          description: |
-            Only in a read with `follow`: how long to wait before the next request. It is 0 unless the page has caught up
-            and has no records. `max_wait_ms` counts as part of the pause.
-          type: integer
-          format: int32
-          minimum: 0
-        lost:
-          description: offsets that were deleted before the read reached them, up to but not including `to_offset`
-          type: array
-          items:
-            $ref: "#/components/schemas/LostOffsets"
-        rows:
-          description: only with `stats`, in any order; a plan has none
-          type: array
-          items:
-            $ref: "#/components/schemas/StatsRow"
-        digits: {type: integer, format: int32, description: "only if `stats` has it: the numbers of the tallies are rounded"}
-        without_number:
-          description: only with `stats`; for each field whose numbers a result takes, how many records of this page's rows have none
-          type: object
-          additionalProperties: {type: integer, format: int64, minimum: 0}
-        too_large:
-          description: only with `stats`; the records that are in no group, because they or their names are too large, or because their schema cannot decode them
-          type: array
-          items:
-            $ref: "#/components/schemas/LostOffsets"
-        uncompared:
-          $ref: "#/components/schemas/Uncompared"
-        max_parallel:
-          $ref: "#/components/schemas/MaxParallel"
-        max_parallel_setting:
-          $ref: "#/components/schemas/MaxParallelSetting"
-        read_bytes:
-          $ref: "#/components/schemas/ReadBytes"
-        splits:
-          $ref: "#/components/schemas/Splits"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/RangeRecord"
-      additionalProperties: false
-    HeldBack:
-      description: |
-        The partitions that end early for `read_committed`, because a transaction is open; absent if there are none. A page with
-        `end_offsets` can have it, except at `latest`. So can the first answer of a histogram, and the plan of a read without `page_token`.
-      type: array
-      items:
-        type: object
-        required: [partition_id, offsets, may_be_in_range]
-        properties:
-          partition_id:
-            $ref: "#/components/schemas/PartitionId"
-          offsets:
-            description: how many offsets are left out, from the last stable offset to the high watermark
-            type: integer
-            format: int64
-            minimum: 1
-          may_be_in_range:
-            description: false if it is certain that none of their records has a time between `from` and `to`. A search is not applied.
-            type: boolean
-        additionalProperties: false
-    MaxParallel:
-      description: |
-        How many splits of this read a caller should send at once. A plan has it. So has a page, or the histogram of a search,
-        that goes on, unless it has caught up, has used the key index, or has met a damaged batch.
-      type: integer
-      format: int32
-      minimum: 1
-    MaxParallelSetting:
-      description: only in a plan of AWS Lambda; the input of the Terraform module that sets `max_parallel`
-      type: string
-    ReadBytes:
-      description: the stored bytes that this request has read; with `max_parallel`, but not in a plan
-      type: integer
-      format: int64
-      minimum: 0
-    Splits:
-      description: |
-        Only in a plan: by partition, and in each partition in the order of the read. Read each `page_token` with the parameters
-        of the plan, but without `split_bytes` and `follow`, until an answer has no `next_page_token`. Send the header
-        `Priority: u=7`, so that a server lets writes go first. For a histogram, add the last answer of each split to the `data`
-        and `uncompared` of the last plan, which count only what came before the first plan.
-      type: array
-      items:
-        $ref: "#/components/schemas/Split"
-    Split:
-      description: the offsets from `from_offset` up to but not including `to_offset`
-      type: object
-      required: [partition_id, from_offset, to_offset, bytes, time]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        from_offset:
-          $ref: "#/components/schemas/Offset"
-        to_offset:
-          $ref: "#/components/schemas/Offset"
-        bytes:
-          description: the size of the stored batches that may have the wanted times; an estimate without `page_token`
-          type: integer
-          format: int64
-          minimum: 0
-        time:
-          description: |
-            Epoch milliseconds: the smallest timestamp of the split, but never below that of the split before it. With
-            `order=newest`, no record in the split or below it is later.
-          type: integer
-          format: int64
-        page_token:
-          description: absent in the uncut rest of a partition, which the `next_page_token` of the plan has
-          type: string
-      additionalProperties: false
     SelectedFields:
       description: |
         Only with the parameter `fields`: the JSON of each field as a string, so that no digit is lost. A missing field
@@ -4649,36 +4332,6 @@ components:
       additionalProperties: {type: string}
       examples:
         - {status: "500", user: '"ann"'}
-    Uncompared:
-      description: |
-        The records that were left out only because `compare` could not read a value as a number or a time, or because a field may lie in data that cannot be decoded or parsed; absent if
-        there are none. `stats` also counts a record with a value that it cannot add or look into, and one in `too_large`. Empty and missing values do not count. Add up the pages of a read: each record counts once.
-        The answer of a histogram includes the answers before it.
-      type: object
-      required: [count, example]
-      properties:
-        count: {type: integer, format: int64, minimum: 1}
-        example:
-          description: One such value, and one that could not be parsed if there is any. Texts are cut to 60 characters.
-          type: object
-          required: [field, value, expected]
-          properties:
-            field: {type: string, description: "a path such as `value.amount`"}
-            value: {type: string, description: "the value as a text, or `{…}` for an inner object, or `(binary data)`, or in parentheses why it cannot be decoded"}
-            expected: {type: string, enum: [number, time, fields], description: "`fields` if no format of `parse` fits a text that might match, `time` if a time could not be read, otherwise `number`"}
-          additionalProperties: false
-      additionalProperties: false
-    LostOffsets:
-      type: object
-      required: [partition_id, from_offset, to_offset]
-      properties:
-        partition_id:
-          $ref: "#/components/schemas/PartitionId"
-        from_offset:
-          $ref: "#/components/schemas/Offset"
-        to_offset:
-          $ref: "#/components/schemas/Offset"
-      additionalProperties: false
     RangeRecord:
       description: A record whose text is too large for an answer has its key and value as BINARY.
       type: object
@@ -4713,44 +4366,6 @@ components:
             True if the record is too large for an answer or for `filters`; otherwise absent. It then comes without key,
             value and headers. It has the wanted `key`, but may not match the rest of a search. A Kafka client can read it.
           type: boolean
-      additionalProperties: false
-    Histogram:
-      type: object
-      required: [kind, exact, data]
-      properties:
-        kind: {const: KafkaRecordHistogram}
-        exact:
-          description: whether `at_least` equals `at_most` in all buckets; false in a plan
-          type: boolean
-        next_page_token:
-          description: present if another request can count further
-          type: string
-        held_back:
-          $ref: "#/components/schemas/HeldBack"
-        uncompared:
-          $ref: "#/components/schemas/Uncompared"
-        max_parallel:
-          $ref: "#/components/schemas/MaxParallel"
-        max_parallel_setting:
-          $ref: "#/components/schemas/MaxParallelSetting"
-        read_bytes:
-          $ref: "#/components/schemas/ReadBytes"
-        splits:
-          $ref: "#/components/schemas/Splits"
-        data:
-          type: array
-          items:
-            $ref: "#/components/schemas/HistogramBucket"
-      additionalProperties: false
-    HistogramBucket:
-      description: the number of records with `from <= timestamp < to`, in epoch milliseconds
-      type: object
-      required: [from, to, at_least, at_most]
-      properties:
-        from: {type: integer, format: int64}
-        to: {type: integer, format: int64}
-        at_least: {type: integer, format: int64, minimum: 0}
-        at_most: {type: integer, format: int64, minimum: 0}
       additionalProperties: false
     Erasure:
       type: object
@@ -4992,6 +4607,23 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Cluster"
+      additionalProperties: false
+    Compatibility:
+      description: The result of a compatibility check.
+      type: object
+      required:
+        - is_compatible
+      properties:
+        warning:
+          type: string
+        is_compatible:
+          type: boolean
+        messages:
+          description: "Present only with `verbose=true`. Each message names the version, the path and the cause."
+          type: array
+          items:
+            type: string
+          maxItems: 10
       additionalProperties: false
     ConfigChange:
       description: "Sets a config, or resets it to its default."
@@ -5423,6 +5055,18 @@ components:
           items:
             $ref: "#/components/schemas/Consumer"
       additionalProperties: false
+    ContextAndId:
+      description: The id that a schema has in a context. The registry has only the default context.
+      type: object
+      required:
+        - context
+        - id
+      properties:
+        context:
+          type: string
+        id:
+          type: integer
+      additionalProperties: false
     Copies:
       description: The other topics and Iceberg tables that may hold copies of a topic's records.
       type: object
@@ -5739,6 +5383,18 @@ components:
         value_format:
           $ref: "#/components/schemas/Format"
       additionalProperties: false
+    EndOffset:
+      description: "The end of a partition, which is the offset after its last record."
+      type: object
+      required:
+        - partition_id
+        - offset
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
     EndedTransaction:
       description: "The outcome of a transaction, with the producer id and epoch for the next one."
       type: object
@@ -5821,6 +5477,95 @@ components:
                 type: boolean
             additionalProperties: false
       additionalProperties: false
+    HeldBackOffsets:
+      description: "A partition that ends early for `read_committed`, because a transaction is open."
+      type: object
+      required:
+        - partition_id
+        - offsets
+        - may_be_in_range
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offsets:
+          description: "The number of offsets that are left out, from the last stable offset to the high watermark."
+          type: integer
+          format: int64
+          minimum: 1
+        may_be_in_range:
+          description: False if it is certain that none of their records has a timestamp between `from` and `to`. Search conditions are not considered.
+          type: boolean
+      additionalProperties: false
+    Histogram:
+      description: "The number of records over time. With `split_bytes`, it is a plan."
+      type: object
+      required:
+        - kind
+        - exact
+        - data
+      properties:
+        kind:
+          const: KafkaRecordHistogram
+        exact:
+          description: Whether `at_least` equals `at_most` in all buckets. False in a plan.
+          type: boolean
+        next_page_token:
+          description: Present if another request can continue counting.
+          type: string
+        max_parallel:
+          description: "How many splits a caller should request at once. Present in a plan, and for an unfinished search, unless it has used the key index or has hit a damaged batch."
+          type: integer
+          minimum: 1
+          format: int32
+        read_bytes:
+          description: "The stored bytes that this request has read. Present with `max_parallel`, except in a plan."
+          type: integer
+          format: int64
+          minimum: 0
+        uncompared:
+          $ref: "#/components/schemas/Uncompared"
+        held_back:
+          description: Can be present in the first response.
+          type: array
+          items:
+            $ref: "#/components/schemas/HeldBackOffsets"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/HistogramBucket"
+        max_parallel_setting:
+          description: "Present only in a plan from AWS Lambda: the input of the Terraform module that determines `max_parallel`."
+          type: string
+        splits:
+          description: "Present only in a plan. Add the last response of each split to the `data` and `uncompared` of the last plan, which count only what came before the first plan."
+          type: array
+          items:
+            $ref: "#/components/schemas/Split"
+      additionalProperties: false
+    HistogramBucket:
+      description: "Bounds for the number of records with `from <= timestamp < to`, in epoch milliseconds."
+      type: object
+      required:
+        - from
+        - to
+        - at_least
+        - at_most
+      properties:
+        from:
+          type: integer
+          format: int64
+        to:
+          type: integer
+          format: int64
+        at_least:
+          type: integer
+          format: int64
+          minimum: 0
+        at_most:
+          type: integer
+          format: int64
+          minimum: 0
+      additionalProperties: false
     IsolationLevel:
       description: The values of Kafka's consumer config `isolation.level`.
       type: string
@@ -5842,6 +5587,21 @@ components:
           type:
             - string
             - "null"
+      additionalProperties: false
+    LostOffsets:
+      description: "A range of offsets, from `from_offset` (inclusive) to `to_offset` (exclusive)."
+      type: object
+      required:
+        - partition_id
+        - from_offset
+        - to_offset
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        from_offset:
+          $ref: "#/components/schemas/Offset"
+        to_offset:
+          $ref: "#/components/schemas/Offset"
       additionalProperties: false
     Metadata:
       description: "Identifies a resource, as in Confluent's REST API v3."
@@ -6041,7 +5801,9 @@ components:
                 $ref: "#/components/schemas/PartitionId"
               broker_ids:
                 description: Only the number of brokers matters.
-                type: array
+                type:
+                  - array
+                  - "null"
                 items:
                   type: integer
                 maxItems: 32767
@@ -6206,6 +5968,33 @@ components:
                 format: int64
             additionalProperties: false
           maxItems: 1000
+      additionalProperties: false
+    OutOfRange:
+      description: "The error for an offset outside the partition, with the offsets that the partition has."
+      type: object
+      required:
+        - error_code
+        - message
+        - kafka_error
+        - kafka_error_code
+        - log_start_offset
+        - high_watermark
+      properties:
+        error_code:
+          type: integer
+          const: 41600
+        message:
+          type: string
+        kafka_error:
+          type: string
+          const: OFFSET_OUT_OF_RANGE
+        kafka_error_code:
+          type: integer
+          const: 1
+        log_start_offset:
+          $ref: "#/components/schemas/Offset"
+        high_watermark:
+          $ref: "#/components/schemas/Offset"
       additionalProperties: false
     Partition:
       description: "A partition, with its offsets and its size."
@@ -6419,6 +6208,123 @@ components:
         latest_offset:
           $ref: "#/components/schemas/Offset"
       additionalProperties: false
+    Problem:
+      description: An error.
+      type: object
+      required:
+        - error_code
+        - message
+      properties:
+        error_code:
+          description: "Five digits, of which the first three are the HTTP status. An incompatible schema has the code 409."
+          type: integer
+          minimum: 409
+          maximum: 59999
+        message:
+          type: string
+        error_name:
+          $ref: "#/components/schemas/ErrorName"
+        field:
+          description: "Present only with UNKNOWN_FIELD, with DECIMAL_MARK_NEEDED, or together with `reason`."
+          type: string
+        needs:
+          description: Present only with CONSENT_NEEDED.
+          type: array
+          items:
+            description: A confirmation that the request lacks.
+            type: object
+            required:
+              - allow
+              - reason
+            properties:
+              allow:
+                $ref: "#/components/schemas/Consent"
+              reason:
+                description: A sentence to show to the user.
+                type: string
+            additionalProperties: false
+        reason:
+          description: "What is wrong with `field`. For the `key` or `value` of a record, it is the message without the record's position. For a query parameter or a field of the body, it is the part of the message that follows the name."
+          type: string
+        value:
+          description: Present only with DECIMAL_MARK_NEEDED.
+          type: string
+        kafka_error:
+          $ref: "#/components/schemas/KafkaError"
+        kafka_error_code:
+          type: integer
+        record_errors:
+          description: The invalid records of a rejected batch.
+          type: array
+          items:
+            description: Why one record of a batch is invalid.
+            type: object
+            required:
+              - batch_index
+              - message
+            properties:
+              batch_index:
+                type: integer
+                minimum: 0
+              message:
+                type: string
+            additionalProperties: false
+        partition_id:
+          description: "Present only if the check of a `condition` has failed, together with `offset`."
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          type: integer
+          format: int64
+        error:
+          description: |-
+            Present only below `/iceberg`.
+
+            The error in the format of Iceberg's REST catalog.
+          type: object
+          required:
+            - message
+            - type
+            - code
+          properties:
+            message:
+              type: string
+            type:
+              type: string
+            code:
+              type: integer
+          additionalProperties: false
+      additionalProperties: false
+      dependentRequired:
+        kafka_error:
+          - kafka_error_code
+        record_errors:
+          - kafka_error
+    ProducedBatch:
+      description: Where a record batch has been stored.
+      type: object
+      required:
+        - partition_id
+        - base_offset
+        - last_offset
+        - log_append_time
+        - log_start_offset
+      properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        base_offset:
+          $ref: "#/components/schemas/Offset"
+        last_offset:
+          $ref: "#/components/schemas/Offset"
+        log_append_time:
+          description: "Epoch milliseconds if the topic uses LogAppendTime, and otherwise -1."
+          type: integer
+          format: int64
+          minimum: -1
+        log_start_offset:
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
     Producer:
       description: The id and the epoch with which a producer writes.
       type: object
@@ -6457,8 +6363,7 @@ components:
         kind:
           const: KafkaQueue
         warning:
-          description: "Present if the request succeeded, but probably did not do what was intended."
-          type: string
+          $ref: "#/components/schemas/Warning"
         metadata:
           $ref: "#/components/schemas/Metadata"
         cluster_id:
@@ -6748,6 +6653,230 @@ components:
                 format: date-time
             additionalProperties: false
       additionalProperties: false
+    RecordList:
+      description: "Records of one partition, fetched by offset."
+      type: object
+      required:
+        - kind
+        - high_watermark
+        - last_stable_offset
+        - log_start_offset
+        - next_offset
+        - data
+      properties:
+        kind:
+          const: KafkaRecordList
+        high_watermark:
+          $ref: "#/components/schemas/Offset"
+        last_stable_offset:
+          $ref: "#/components/schemas/Offset"
+        log_start_offset:
+          $ref: "#/components/schemas/Offset"
+        next_offset:
+          description: The offset for the next fetch.
+          $ref: "#/components/schemas/Offset"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/FetchedRecord"
+      additionalProperties: false
+    RecordPage:
+      description: "One page of a read. With `split_bytes`, it is a plan, which has splits instead of records."
+      type: object
+      required:
+        - kind
+        - data
+      properties:
+        kind:
+          const: KafkaRecordPage
+        next_page_token:
+          description: Absent only on the last page.
+          type: string
+        caught_up:
+          description: True if a read with `follow` has no more records for now. Otherwise absent.
+          type: boolean
+        retry_after_ms:
+          description: "Present only with `follow`: how long to wait before the next request. It is 0 unless the page has caught up and has no records. `max_wait_ms` counts toward the pause."
+          type: integer
+          minimum: 0
+          format: int32
+        uncompared:
+          $ref: "#/components/schemas/Uncompared"
+        lost:
+          description: Offsets that were deleted before the read reached them.
+          type: array
+          items:
+            $ref: "#/components/schemas/LostOffsets"
+        topic_id:
+          description: Present only with `end_offsets`.
+          type: string
+          format: uuid
+        compacted:
+          description: "Present only with `end_offsets`, and only if the topic is compacted. The write order then determines the state of a key."
+          type: boolean
+          const: true
+        end_offsets:
+          description: "Where each selected partition ends for this read. With `read_committed`, that is the last stable offset. The first page has this field. With `follow`, so does each page after one with `caught_up`, unless it has `lost`. An event stream does not have it. // After its last page, or after a page with `caught_up`, the read has returned every matching record below these offsets. They say nothing about records that `from`, `to` or a search exclude. A read from `latest` starts at these offsets."
+          type: array
+          items:
+            $ref: "#/components/schemas/EndOffset"
+        held_back:
+          description: "Can be present on a page with `end_offsets`, except at `latest`, and in the plan of a read without `page_token`."
+          type: array
+          items:
+            $ref: "#/components/schemas/HeldBackOffsets"
+        page_token:
+          description: "Present only on the first page of a read with `follow` or `order=newest` that was requested without a token. It returns this page again, and `lost` then lists the records that have been deleted in the meantime."
+          type: string
+        max_parallel:
+          description: "How many splits of this read a caller should request at once. Present in a plan, and on a page that is not the last, unless it has caught up, has used the key index, or has hit a damaged batch."
+          type: integer
+          minimum: 1
+          format: int32
+        read_bytes:
+          description: "The stored bytes that this request has read. Present with `max_parallel`, except in a plan."
+          type: integer
+          format: int64
+          minimum: 0
+        too_large:
+          description: "Present only with `stats`: the records that are in no group, because they or their group keys are too large, or because their schema cannot decode them."
+          type: array
+          items:
+            $ref: "#/components/schemas/LostOffsets"
+        digits:
+          description: "Present only if `stats` has this field, in which case the numbers in the tallies are rounded."
+          type: integer
+          format: int32
+        without_number:
+          description: "Present only with `stats`. For each field whose numbers a result aggregates, how many records in this page's rows have no number there."
+          type: object
+          additionalProperties:
+            type: integer
+            format: int64
+        rows:
+          description: "Present only with `stats`, in no particular order. A plan has none."
+          type: array
+          items:
+            $ref: "#/components/schemas/StatsRow"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/RangeRecord"
+        max_parallel_setting:
+          description: "Present only in a plan from AWS Lambda: the input of the Terraform module that determines `max_parallel`."
+          type: string
+        splits:
+          description: "Present only in a plan. They are sorted by partition, and within a partition in the order of the read."
+          type: array
+          items:
+            $ref: "#/components/schemas/Split"
+      additionalProperties: false
+    RegisteredSchema:
+      description: "A schema, identified by its id."
+      type: object
+      required:
+        - id
+        - guid
+        - schemaType
+        - schema
+      properties:
+        id:
+          type: integer
+        guid:
+          type: string
+        schemaType:
+          $ref: "#/components/schemas/SchemaType"
+        references:
+          type: array
+          items:
+            $ref: "#/components/schemas/SchemaReference"
+        metadata:
+          type: object
+        schema:
+          type: string
+      additionalProperties: false
+    Registration:
+      description: A schema that has been registered under a subject.
+      type: object
+      required:
+        - id
+        - guid
+        - subject
+        - version
+      properties:
+        warning:
+          type: string
+        id:
+          type: integer
+        guid:
+          type: string
+        subject:
+          type: string
+        version:
+          type: integer
+      additionalProperties: false
+    RegistryConfig:
+      description: The compatibility settings of the registry or of a subject.
+      type: object
+      required:
+        - compatibilityLevel
+      properties:
+        compatibilityLevel:
+          $ref: "#/components/schemas/CompatibilityLevel"
+        compatibilityPolicy:
+          $ref: "#/components/schemas/CompatibilityPolicy"
+      additionalProperties: false
+    RegistryConfigChange:
+      description: The settings to change. The response repeats them.
+      type: object
+      properties:
+        compatibility:
+          $ref: "#/components/schemas/CompatibilityLevel"
+        compatibilityPolicy:
+          $ref: "#/components/schemas/CompatibilityPolicy"
+        warning:
+          description: "Names the other settings in the request, which have no effect."
+          type: string
+          readOnly: true
+    RegistryId:
+      description: "Identifies the registry, in the format of Confluent's registry."
+      type: object
+      required:
+        - id
+        - scope
+      properties:
+        id:
+          type: string
+        scope:
+          description: The clusters that the registry belongs to.
+          type: object
+          required:
+            - path
+            - clusters
+          properties:
+            path:
+              type: array
+              items:
+                type: string
+            clusters:
+              type: object
+              additionalProperties:
+                type: string
+          additionalProperties: false
+      additionalProperties: false
+    RegistryMode:
+      description: The mode of the registry or of a subject.
+      type: object
+      required:
+        - mode
+      properties:
+        mode:
+          type: string
+          enum:
+            - READWRITE
+            - READONLY
+            - READONLY_OVERRIDE
+            - IMPORT
     Related:
       description: A link to another resource.
       type: object
@@ -6797,6 +6926,22 @@ components:
           items:
             type: string
       additionalProperties: false
+    SchemaReference:
+      description: A schema that another schema refers to.
+      type: object
+      required:
+        - name
+        - subject
+        - version
+      properties:
+        name:
+          description: "The Avro type name, the Protobuf import, or the URL in a `$ref`."
+          type: string
+        subject:
+          type: string
+        version:
+          description: "In a request, -1 means the latest version."
+          type: integer
     ServerList:
       description: The live servers.
       type: object
@@ -6842,6 +6987,73 @@ components:
           type: string
           format: date-time
       additionalProperties: false
+    Split:
+      description: |-
+        A part of a read that can be requested in parallel with the others: the offsets from `from_offset` (inclusive) to `to_offset` (exclusive).
+
+        Request each `page_token` with the parameters of the plan, but without `split_bytes` and `follow`, until a response has no `next_page_token`. Send the header `Priority: u=7`, so that a server handles writes first.
+      type: object
+      required:
+        - partition_id
+        - from_offset
+        - to_offset
+        - bytes
+        - time
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        from_offset:
+          $ref: "#/components/schemas/Offset"
+        to_offset:
+          $ref: "#/components/schemas/Offset"
+        bytes:
+          description: "The size of the stored batches that may contain the requested times. Without `page_token`, it is an estimate."
+          type: integer
+          format: int64
+          minimum: 0
+        time:
+          description: "The smallest timestamp in the split, in epoch milliseconds, but never less than that of the previous split. With `order=newest`, no record in the split or below it is later."
+          type: integer
+          format: int64
+        page_token:
+          description: Absent for the remainder of a partition that has not been split yet. The plan's `next_page_token` covers it.
+          type: string
+      additionalProperties: false
+    SubjectVersion:
+      description: "A version of a subject, with its schema."
+      type: object
+      required:
+        - subject
+        - version
+        - id
+        - guid
+        - schemaType
+        - schema
+      properties:
+        warning:
+          type: string
+        subject:
+          type: string
+        version:
+          type: integer
+        id:
+          type: integer
+        guid:
+          type: string
+        schemaType:
+          $ref: "#/components/schemas/SchemaType"
+        references:
+          type: array
+          items:
+            $ref: "#/components/schemas/SchemaReference"
+        metadata:
+          type: object
+        schema:
+          type: string
+        deleted:
+          description: Present if the version is soft-deleted.
+          type: boolean
+      additionalProperties: false
     Subscription:
       description: "A subscription, with its settings and its progress."
       type: object
@@ -6865,8 +7077,7 @@ components:
         kind:
           const: KafkaSubscription
         warning:
-          description: "Present if the request succeeded, but probably did not do what was intended."
-          type: string
+          $ref: "#/components/schemas/Warning"
         metadata:
           $ref: "#/components/schemas/Metadata"
         cluster_id:
@@ -7658,6 +7869,43 @@ components:
           items:
             $ref: "#/components/schemas/Transaction"
       additionalProperties: false
+    Uncompared:
+      description: |-
+        The records that were left out only because `compare` could not read a value as a number or a time, or because a field may be inside data that cannot be decoded or parsed. `stats` also counts the records in `too_large`, and those with a value that it cannot aggregate or look into. Empty and missing values are not counted.
+
+        Each record is counted once, so sum the counts over the pages of a read. The response to a histogram request already includes the earlier responses.
+      type: object
+      required:
+        - count
+        - example
+      properties:
+        count:
+          type: integer
+          format: int64
+          minimum: 1
+        example:
+          description: "One such value, preferably one that could not be parsed. Strings are truncated to 60 characters."
+          type: object
+          required:
+            - field
+            - value
+            - expected
+          properties:
+            field:
+              description: A path such as `value.amount`.
+              type: string
+            value:
+              description: "The value as a string, `{…}` for a nested object, `(binary data)`, or the reason in parentheses why it cannot be decoded."
+              type: string
+            expected:
+              description: "The string \"fields\" if no format in `parse` fits a text that might match, \"time\" if a time could not be read, and otherwise \"number\"."
+              type: string
+              enum:
+                - number
+                - time
+                - fields
+          additionalProperties: false
+      additionalProperties: false
     UserList:
       description: All users.
       type: object
@@ -7681,4 +7929,16 @@ components:
               user_name:
                 type: string
             additionalProperties: false
+      additionalProperties: false
+    VersionName:
+      description: Identifies a version of a subject.
+      type: object
+      required:
+        - subject
+        - version
+      properties:
+        subject:
+          type: string
+        version:
+          type: integer
       additionalProperties: false

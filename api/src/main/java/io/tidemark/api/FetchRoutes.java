@@ -1,6 +1,5 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -17,6 +16,7 @@ import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.json.RecordSearch;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.MediaType;
+import io.tidemark.common.KafkaError;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -26,6 +26,7 @@ import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.wire.OutOfRange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -237,9 +238,15 @@ final class FetchRoutes {
 
     private static ApiReply outOfRange(FetchResult.OutOfRange answer) {
         HttpError problem = HttpErrorConverter.problem(answer.details());
-        ObjectNode json = problem.toJson()
-                .put("log_start_offset", answer.logStartOffset())
-                .put("high_watermark", answer.highWatermark());
-        return ApiReply.json(problem.status(), json);
+        KafkaError error = answer.details().error();
+        return ApiReply.json(
+                problem.status(),
+                new OutOfRange(
+                        problem.errorCode(),
+                        problem.message(),
+                        error.name(),
+                        error.code(),
+                        answer.logStartOffset(),
+                        answer.highWatermark()));
     }
 }

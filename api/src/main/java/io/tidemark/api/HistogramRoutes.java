@@ -1,14 +1,11 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.BucketParser;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.common.RequestDeadline;
@@ -19,7 +16,10 @@ import io.tidemark.range.SplitPlan;
 import io.tidemark.range.TimeBuckets;
 import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.wire.HistogramBucket;
+import io.tidemark.wire.HistogramData;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -71,8 +71,7 @@ final class HistogramRoutes {
                             : ranges.plan(query, (int) buckets, pageToken, splits.get()));
             return ApiReply.json(
                     200,
-                    splitReplies.withSplits(
-                            json(request, plan.counted().orElseThrow()).put("exact", false), plan));
+                    splitReplies.histogramPlan(response(request, plan.counted().orElseThrow()), plan));
         }
         if (parameters.text("limit").isPresent()) {
             throw parameters.invalid(
@@ -84,31 +83,25 @@ final class HistogramRoutes {
                 by.isPresent()
                         ? ranges.histogram(query, by.get(), pageToken, deadline, searched)
                         : ranges.histogram(query, (int) buckets, pageToken, deadline, searched));
-        return ApiReply.json(200, json(request, histogram));
+        return ApiReply.json(200, response(request, histogram));
     }
 
-    private ObjectNode json(ApiRequest request, Histogram histogram) {
-        ObjectNode json =
-                StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
-        histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
-        histogram
-                .readBytes()
-                .ifPresent(bytes -> json.put("max_parallel", splitReplies.offeredWidth(request, histogram.readBytes()))
-                        .put("read_bytes", bytes));
-        if (histogram.uncompared().count() > 0) {
-            json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
-        }
-        if (!histogram.heldBack().isEmpty()) {
-            json.set("held_back", RangePageJson.heldBack(histogram.heldBack()));
-        }
-        ArrayNode data = json.putArray("data");
-        histogram
-                .buckets()
-                .forEach(bucket -> data.addObject()
-                        .put("from", bucket.fromMs())
-                        .put("to", bucket.toMs())
-                        .put("at_least", bucket.atLeast())
-                        .put("at_most", bucket.atMost()));
-        return json;
+    private HistogramData response(ApiRequest request, Histogram histogram) {
+        Optional<Long> readBytes = histogram.readBytes().stream().boxed().findFirst();
+        return new HistogramData(
+                histogram.isExact(),
+                histogram.nextToken(),
+                readBytes.isPresent()
+                        ? Optional.of(splitReplies.offeredWidth(request, histogram.readBytes()))
+                        : Optional.empty(),
+                readBytes,
+                RangePageJson.uncompared(histogram.uncompared()),
+                RangePageJson.heldBack(histogram.heldBack()),
+                histogram.buckets().stream()
+                        .map(bucket ->
+                                new HistogramBucket(bucket.fromMs(), bucket.toMs(), bucket.atLeast(), bucket.atMost()))
+                        .toList(),
+                /* maxParallelSetting= */ Optional.empty(),
+                /* splits= */ List.of());
     }
 }

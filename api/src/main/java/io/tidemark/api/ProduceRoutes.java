@@ -6,7 +6,6 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.IdempotenceAndTransactionFields;
@@ -25,6 +24,7 @@ import io.tidemark.produce.WriteCondition;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.wire.ProducedBatch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -147,14 +147,13 @@ final class ProduceRoutes {
                 .orElseGet(() -> request.body().asByteBuffer().getLong(StoredBatch.MAX_TIMESTAMP_POSITION));
         return ApiReply.json(
                         200,
-                        StrictJsonMapper.object()
-                                .put("partition_id", partition.partition())
-                                .put("base_offset", produced.baseOffset())
-                                .put("last_offset", produced.lastOffset())
-                                .put(
-                                        "log_append_time",
-                                        produced.logAppendTimeMs().orElse(NO_APPEND_TIME))
-                                .put("log_start_offset", produced.logStartOffset()))
+                        new ProducedBatch(
+                                /* warning= */ Optional.empty(),
+                                partition.partition(),
+                                produced.baseOffset(),
+                                produced.lastOffset(),
+                                produced.logAppendTimeMs().orElse(NO_APPEND_TIME),
+                                produced.logStartOffset()))
                 .withWarning(appender.retentionWarning(partition.topic()).apply(newestMs));
     }
 }

@@ -74,9 +74,7 @@ final class RangeParameters {
     }
 
     private static boolean refusesToken(HttpErrorException refusal) {
-        return ErrorName.PAGE_TOKEN_REFUSED
-                .name()
-                .equals(refusal.problem().fields().get("error_name"));
+        return refusal.problem().details().name().equals(Optional.of(ErrorName.PAGE_TOKEN_REFUSED));
     }
 
     private static RangeSelection selection(
@@ -138,7 +136,7 @@ final class RangeParameters {
         } catch (DateTimeException _) {
             throw parameters
                     .invalid("zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00")
-                    .withFields(Map.of("error_name", ErrorName.UNKNOWN_TIME_ZONE.name()));
+                    .named(ErrorName.UNKNOWN_TIME_ZONE);
         }
     }
 }

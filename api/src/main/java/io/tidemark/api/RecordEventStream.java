@@ -13,7 +13,9 @@ import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends the records of a partition as server-sent events, and then its new records. Used by one thread at a time. */
@@ -53,8 +55,8 @@ final class RecordEventStream {
         long nextOffset = records.nextOffset();
         if (records.isBlocked()) {
             // A browser connects again at the same offset, so an error would stop the stream for good.
-            ObjectNode error =
-                    FetchTooLargeError.asJson(fetched, nextOffset).toJson().put("offset", nextOffset);
+            ObjectNode error = WireJson.tree(
+                    FetchTooLargeError.asJson(fetched, nextOffset).toProblem().at(Optional.empty(), nextOffset));
             add(part, "event: skipped\n", nextOffset, Bytes.wrap(StrictJsonMapper.bytes(error)));
             nextOffset++;
         }

@@ -1,17 +1,18 @@
 package io.tidemark.api;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.SplitPlan;
 import io.tidemark.range.TimeRangeService;
+import io.tidemark.wire.HistogramData;
+import io.tidemark.wire.RecordPage;
+import io.tidemark.wire.SplitData;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -40,16 +41,16 @@ final class SplitReplies {
                     "split_bytes", "cuts stored records, and page_token=latest has none: leave out one of them");
         }
         SplitPlan plan = HttpErrorConverter.valueOf(ranges.plan(query, token, limits));
-        ObjectNode json = StrictJsonMapper.object().put("kind", "KafkaRecordPage");
-        plan.nextToken().ifPresent(next -> json.put("next_page_token", next));
-        if (query.follows() && plan.isComplete()) {
-            json.put("caught_up", true);
-        }
-        if (!plan.heldBack().isEmpty()) {
-            json.set("held_back", RangePageJson.heldBack(plan.heldBack()));
-        }
-        json.putArray("data");
-        return ApiReply.json(200, withSplits(json, plan));
+        return ApiReply.json(
+                200,
+                new RecordPage.Plan(
+                        plan.nextToken(),
+                        query.follows() && plan.isComplete(),
+                        RangePageJson.heldBack(plan.heldBack()),
+                        /* data= */ List.of(),
+                        width.refreshed(),
+                        widthSetting(),
+                        splits(plan)));
     }
 
     /** The splits of a read run in hundreds of processes at once. If each of them asked Lambda, it would throttle them. */
@@ -58,21 +59,26 @@ final class SplitReplies {
         return offer.isEmpty() || isSplit ? width.known() : width.refreshed();
     }
 
-    ObjectNode withSplits(ObjectNode json, SplitPlan plan) {
-        json.put("max_parallel", width.refreshed());
-        if (!isServer) {
-            json.put("max_parallel_setting", "max_parallel_reads");
-        }
-        ArrayNode splits = json.putArray("splits");
-        for (SplitPlan.Split split : plan.splits()) {
-            ObjectNode entry = splits.addObject()
-                    .put("partition_id", split.partition())
-                    .put("from_offset", split.from())
-                    .put("to_offset", split.to())
-                    .put("bytes", split.bytes())
-                    .put("time", split.timeMs());
-            split.token().ifPresent(token -> entry.put("page_token", token));
-        }
-        return json;
+    HistogramData.Plan histogramPlan(HistogramData counted, SplitPlan plan) {
+        return new HistogramData.Plan(
+                /* exact= */ false,
+                counted.nextPageToken(),
+                counted.uncompared(),
+                counted.heldBack(),
+                counted.data(),
+                width.refreshed(),
+                widthSetting(),
+                splits(plan));
+    }
+
+    private Optional<String> widthSetting() {
+        return isServer ? Optional.empty() : Optional.of("max_parallel_reads");
+    }
+
+    private static List<SplitData> splits(SplitPlan plan) {
+        return plan.splits().stream()
+                .map(split -> new SplitData(
+                        split.partition(), split.from(), split.to(), split.bytes(), split.timeMs(), split.token()))
+                .toList();
     }
 }

@@ -76,7 +76,7 @@ final class StatsRoute {
                     request.invocation().beginSearch()));
             groups.checkRecords();
             int maxParallel = splitReplies.offeredWidth(request, page.readBytes());
-            return ApiReply.json(200, json.page(page, false, maxParallel, false, groups::write));
+            return ApiReply.json(200, json.statsPage(page, maxParallel, groups.result()));
         }
     }
 

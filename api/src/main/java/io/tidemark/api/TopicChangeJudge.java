@@ -1,11 +1,11 @@
 package io.tidemark.api;
 
+import io.tidemark.api.http.ErrorDetails;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.ConfigWords;
 import io.tidemark.api.json.Consents;
-import io.tidemark.api.json.Consents.Need;
 import io.tidemark.common.ErrorName;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
@@ -16,9 +16,9 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
 import io.tidemark.wire.Consent;
+import io.tidemark.wire.ProblemData.Need;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -38,7 +38,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         List<Need> open = new ArrayList<>();
         boolean deletesRows = false;
         for (TopicConfigKey key : TopicConfigKeys.all()) {
-            Optional<Need> need = need(key, after).filter(found -> !allowed.contains(found.consent()));
+            Optional<Need> need = need(key, after).filter(found -> !allowed.contains(found.allow()));
             if (need.isPresent()) {
                 open.add(need.get());
                 deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
@@ -56,11 +56,12 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
             return;
         }
         if (isCompacted) {
-            throw refusal(
+            throw new HttpErrorException(new HttpError(
+                    40002,
                     "The topic " + topic.name() + " is compacted and has records. With more partitions, a key would"
                             + " keep an outdated value in its old partition forever. Copy the records into a new"
                             + " topic with more partitions.",
-                    Map.of("error_name", ErrorName.COMPACTED_TOPIC_HAS_RECORDS.name()));
+                    ErrorDetails.of(ErrorName.COMPACTED_TOPIC_HAS_RECORDS)));
         }
         throw Consents.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
@@ -149,9 +150,5 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
 
     private boolean hasRecords() {
         return anyPartition(status -> !status.offsets().isEmpty());
-    }
-
-    private static HttpErrorException refusal(String message, Map<String, ?> fields) {
-        return new HttpErrorException(new HttpError(40002, message, Optional.empty(), Map.of(), fields));
     }
 }

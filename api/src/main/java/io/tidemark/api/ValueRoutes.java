@@ -120,7 +120,7 @@ final class ValueRoutes {
         }
         Line line = lines.get(results.cause().orElseThrow());
         String message = "Line " + line.number() + " is refused, and with it the whole request: " + error.message();
-        return new HttpError(error.errorCode(), message, error.refusal(), error.headers(), error.fields());
+        return new HttpError(error.errorCode(), message, error.refusal(), error.headers(), error.details());
     }
 
     private List<String> warnings(ApiRequest request, List<RecordAppendResult> stored, List<Optional<Long>> ownTimes) {

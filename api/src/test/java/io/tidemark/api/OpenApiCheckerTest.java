@@ -11,6 +11,7 @@ import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.search.EventFilter;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.api.suite.OpenApiChecker.Operation;
+import io.tidemark.common.ErrorName;
 import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueService;
 import io.tidemark.queue.function.QueueFunctionService;
@@ -154,7 +155,14 @@ class OpenApiCheckerTest {
         }
     }
 
-    private void assertLimit(String request, String keyword, long limit) {
+    @Test
+void openApiSpecExplainsEachErrorName() {
+for (ErrorName name : ErrorName.values()) {
+assertThat(schema("ErrorName").path("description").textValue()).contains("| " + name + " |");
+}
+}
+
+private void assertLimit(String request, String keyword, long limit) {
         assertThat(schema(request).at("/properties/" + keyword).asLong())
                 .as("%s %s", request, keyword)
                 .isEqualTo(limit);

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue and its progress.
  *
- * @param warning Present if the request succeeded, but probably did not do what was intended.
  * @param lag The sum over all partitions.
  * @param held The sum over all partitions.
  * @param deadLetters The number of this queue's dead letters in the dead-letter topic. Null if there is no such topic,
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Kind("KafkaQueue")
 public record QueueData(
-        Optional<String> warning,
+        @Ref("Warning") Optional<String> warning,
         Metadata metadata,
         String clusterId,
         String topicName,

@@ -24,12 +24,13 @@ public record Seek(
         @OmitEmpty @MaxItems(4) List<Consent> allow)
         implements Request {
     /** Always sends {@code validate_only}, so that an API that is too old to ask for a confirmation rejects the seek. */
-public static Seek toTime(String timestamp, boolean validateOnly, List<Consent> allow) {
+    public static Seek toTime(String timestamp, boolean validateOnly, List<Consent> allow) {
         return new Seek(
                 Optional.of(timestamp),
                 Optional.empty(),
                 Optional.empty(),
-                /* forwardOnly= */ false, Optional.of(validateOnly),
+                /* forwardOnly= */ false,
+                Optional.of(validateOnly),
                 allow);
     }
 }

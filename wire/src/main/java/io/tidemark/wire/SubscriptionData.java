@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A subscription, with its settings and its progress.
  *
- * @param warning Present if the request succeeded, but probably did not do what was intended.
  * @param function For callers without ALTER on the cluster, the credentials and the query string of a URL are shown as
  *     {@code ***}.
  * @param replay Present only if this subscription is a replay.
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Kind("KafkaSubscription")
 public record SubscriptionData(
-        Optional<String> warning,
+        @Ref("Warning") Optional<String> warning,
         Metadata metadata,
         String clusterId,
         String topicName,

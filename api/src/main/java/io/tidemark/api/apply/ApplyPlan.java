@@ -1,11 +1,11 @@
 package io.tidemark.api.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.concurrent.ParallelTaskRunner;
+import io.tidemark.wire.ConfigChange;
+import io.tidemark.wire.TopicData;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,7 +112,9 @@ public final class ApplyPlan {
     }
 
     private int partitionsOf(Entry topic) {
-        return view.find(topic.path()).path("partitions_count").asInt();
+        return view.find(topic.path(), TopicData.class)
+                .map(TopicData::partitionsCount)
+                .orElse(0);
     }
 
     /**
@@ -158,11 +160,10 @@ public final class ApplyPlan {
         }
     }
 
-    /** Returns a body that has these configs in a field. */
-    static ObjectNode withConfigs(String field, Map<String, String> configs) {
-        ObjectNode body = StrictJsonMapper.object();
-        ArrayNode list = body.putArray(field);
-        configs.forEach((name, value) -> list.addObject().put("name", name).put("value", value));
-        return body;
+    /** Returns the changes that set these configs. */
+    static List<ConfigChange> setting(Map<String, String> configs) {
+        return configs.entrySet().stream()
+                .map(config -> ConfigChange.set(config.getKey(), config.getValue()))
+                .toList();
     }
 }

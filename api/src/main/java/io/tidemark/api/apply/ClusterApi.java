@@ -2,7 +2,10 @@ package io.tidemark.api.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.wire.ResourceList;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,21 +32,32 @@ public interface ClusterApi {
         }
     }
 
+    /** Returns empty for status 404. */
+    default <T extends Record> Optional<T> find(String path, Class<T> type) {
+        JsonNode found = find(path);
+        return found.isMissingNode() ? Optional.empty() : Optional.of(read(found, type));
+    }
+
     /** Returns the entries of all pages. */
-    default List<JsonNode> list(String path) {
-        return pages(path).stream()
-                .flatMap(page -> page.path("data").valueStream())
+    default <T, L extends Record & ResourceList<T>> List<T> list(String path, Class<L> pageType) {
+        return pages(path, pageType).stream()
+                .flatMap(page -> page.data().stream())
                 .toList();
     }
 
-    default List<JsonNode> pages(String path) {
-        List<JsonNode> pages = new ArrayList<>();
+    default <L extends Record & ResourceList<?>> List<L> pages(String path, Class<L> pageType) {
+        List<L> pages = new ArrayList<>();
         for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
-            JsonNode page = get(path + query.get());
+            L page = read(get(path + query.get()), pageType);
             pages.add(page);
-            query = Optional.ofNullable(page.at("/metadata/next").textValue())
-                    .map(link -> link.substring(link.indexOf('?')));
+            query = page.metadata().nextQuery();
         }
         return pages;
+    }
+
+    static <T extends Record> T read(JsonNode response, Class<T> type) {
+        return WireJson.read(response, type)
+                .orElseThrow(() ->
+                        new HttpErrorException(new HttpError(502, "The API's response has an unexpected format.")));
     }
 }

@@ -3,6 +3,11 @@ package io.tidemark.api.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.wire.ConfigSource;
+import io.tidemark.wire.GroupConfigList;
+import io.tidemark.wire.QueueList;
+import io.tidemark.wire.QueueNameData;
+import io.tidemark.wire.TopicConfigList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +18,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The cluster as one plan sees it. Each request is sent once, and its answer or error is kept, so no request may change
  * anything. Thread-safe.
  */
 final class ClusterView implements ClusterApi {
-    private static final String UNLISTED = "unlisted_queues";
 
     private final ClusterApi api;
     private final Map<List<String>, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
@@ -55,33 +60,44 @@ final class ClusterView implements ClusterApi {
         return answer;
     }
 
-    /** Returns the configs that a topic or a group has set itself. */
-    Map<String, String> ownConfigs(String path) {
+    /** Returns the configs that a topic has set itself. */
+    Map<String, String> ownTopicConfigs(String topicPath) {
         Map<String, String> set = new TreeMap<>();
-        for (JsonNode config : list(path + "/configs")) {
-            if (!config.path("is_default").asBoolean()
-                    && !config.path("source").asText().contains("BROKER")) {
-                set.put(config.path("name").asText(), config.path("value").asText());
-            }
-        }
+        list(topicPath + "/configs", TopicConfigList.class).stream()
+                .filter(config -> !config.isDefault() && config.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .forEach(config -> set.put(config.name(), config.value()));
+        return set;
+    }
+
+    /** Returns the configs that a group has set itself. */
+    Map<String, String> ownGroupConfigs(String group) {
+        Map<String, String> set = new TreeMap<>();
+        list("/groups/" + group + "/configs", GroupConfigList.class).stream()
+                .filter(config -> !config.isDefault())
+                .forEach(config -> set.put(config.name(), config.value()));
         return set;
     }
 
     List<String> groupsWithQueueOn(String topic) {
-        return queues("topic_name", topic, "group_id");
+        return queues().filter(queue -> queue.topicName().equals(topic))
+                .map(QueueNameData::groupId)
+                .toList();
     }
 
     /**
      * Returns the names of the topics, and then a text for those that ACLs hide. Returns empty if the list is denied.
      */
     Optional<List<String>> topicsWithQueueOf(String group) {
-        List<JsonNode> pages = unlessDenied(() -> pages("/queues"), denial -> List.of());
+        List<QueueList> pages = unlessDenied(() -> pages("/queues", QueueList.class), denial -> List.of());
         if (pages.isEmpty()) {
             return Optional.empty();
         }
-        List<String> topics = new ArrayList<>(queues("group_id", group, "topic_name"));
+        List<String> topics =
+                new ArrayList<>(queues().filter(queue -> queue.groupId().equals(group))
+                        .map(QueueNameData::topicName)
+                        .toList());
         int unlisted = pages.stream()
-                .mapToInt(page -> page.path(UNLISTED).path(group).asInt())
+                .mapToInt(page -> page.unlistedQueues().getOrDefault(group, 0))
                 .sum();
         if (unlisted > 0) {
             topics.add(unlisted + (unlisted == 1 ? " topic" : " topics") + " that you may not see");
@@ -90,11 +106,8 @@ final class ClusterView implements ClusterApi {
     }
 
     /** The API lists only the queues of all topics together. */
-    private List<String> queues(String field, String value, String wanted) {
-        return list("/queues").stream()
-                .filter(queue -> queue.path(field).asText().equals(value))
-                .map(queue -> queue.path(wanted).asText())
-                .toList();
+    private Stream<QueueNameData> queues() {
+        return list("/queues", QueueList.class).stream();
     }
 
     /** Returns the result of the requests, or for status 403 what the second function makes of the message. */

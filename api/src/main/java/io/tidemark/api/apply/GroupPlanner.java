@@ -7,6 +7,9 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.QueueJson;
 import io.tidemark.queue.group.GroupConfigKey;
 import io.tidemark.topic.DeadLetterNames;
+import io.tidemark.wire.ConfigChange;
+import io.tidemark.wire.GroupConfigChanges;
+import io.tidemark.wire.WireJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +112,9 @@ final class GroupPlanner {
 
     private void alter(Entry queue, Map<String, String> changes) {
         String path = "/groups/" + queue.name() + "/configs:alter";
-        ObjectNode body = ApplyPlan.withConfigs("data", changes);
-        api.send("POST", path, body.deepCopy().put("validate_only", true));
+        List<ConfigChange> data = ApplyPlan.setting(changes);
+        api.send("POST", path, WireJson.tree(new GroupConfigChanges(data, /* validateOnly= */ true)));
+        JsonNode body = WireJson.tree(new GroupConfigChanges(data, /* validateOnly= */ false));
         plan.add(Phase.CHANGE, queue, "group configs " + changes + reach(queue), "POST", path, body);
         configsOf(queue).putAll(changes);
     }
@@ -125,6 +129,6 @@ final class GroupPlanner {
     }
 
     private Map<String, String> configsOf(Entry queue) {
-        return planned.computeIfAbsent("/groups/" + queue.name(), api::ownConfigs);
+        return planned.computeIfAbsent(queue.name(), api::ownGroupConfigs);
     }
 }

@@ -8,6 +8,8 @@ import io.tidemark.queue.QueueAdmin;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +65,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
     }
 
     private Stream<String> configs(Entry topic) {
-        Map<String, String> set = api.ownConfigs(topic.path());
+        Map<String, String> set = api.ownTopicConfigs(topic.path());
         set.keySet().removeAll(topic.map("configs").keySet());
         Map<String, String> defaults =
                 new HashMap<>(DeadLetterNames.isDeadLetterTopic(topic.name()) ? DeadLetterTopics.CONFIGS : Map.of());
@@ -77,9 +79,9 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
 
     private Stream<String> subscriptions(Entry topic) {
         Set<String> declared = topic.map("subscriptions").keySet();
-        return api.list(topic.path() + "/subscriptions").stream()
-                .filter(subscription -> !subscription.has("replay"))
-                .map(subscription -> subscription.path("subscription_name").asText())
+        return api.list(topic.path() + "/subscriptions", SubscriptionList.class).stream()
+                .filter(subscription -> subscription.replay().isEmpty())
+                .map(SubscriptionData::subscriptionName)
                 .filter(name -> !declared.contains(name))
                 .map("subscription "::concat);
     }
@@ -106,7 +108,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
     }
 
     private Stream<String> groupSettings(Entry queue) {
-        Map<String, String> set = api.ownConfigs("/groups/" + queue.name());
+        Map<String, String> set = api.ownGroupConfigs(queue.name());
         Map<String, String> found = new TreeMap<>();
         GroupPlanner.CONFIGS.forEach((setting, config) -> Optional.ofNullable(set.get(config))
                 .filter(value -> !QueueAdmin.SAFE_DEFAULTS.contains(TopicConfigChange.set(config, value)))

@@ -12,6 +12,10 @@ import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.topic.TopicName;
 import io.tidemark.wire.NewQueueFunction;
+import io.tidemark.wire.QueueData;
+import io.tidemark.wire.SubscriptionData;
+import io.tidemark.wire.SubscriptionList;
+import io.tidemark.wire.WireJson;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +26,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Plans the readers of topics: their subscriptions and queues. A missing node stands for one that does not exist. */
+/**
+ * Plans the readers of topics: their subscriptions and queues. They are JSON trees here, because their settings are
+ * compared by name with those of the declaration. A missing node stands for a reader that does not exist.
+ */
 record ReaderPlanner(
         ClusterView api, ApplyPlan plan, GroupPlanner groups, Function<String, Optional<String>> refusal, Clock clock) {
     private static final JsonNode NONE = MissingNode.getInstance();
@@ -77,10 +84,10 @@ record ReaderPlanner(
         }
     }
 
-    private boolean lacksLetterTopic(JsonNode queue) {
-        return queue.hasNonNull("dead_letters")
-                && api.find("/topics/" + queue.path("dead_letter_topic").asText())
-                        .isMissingNode();
+    private boolean lacksLetterTopic(JsonNode current) {
+        QueueData queue = ClusterApi.read(current, QueueData.class);
+        return queue.deadLetters() != null
+                && api.find("/topics/" + queue.deadLetterTopic()).isMissingNode();
     }
 
     private void addQueueFunction(Entry entry, JsonNode current) {
@@ -131,11 +138,11 @@ record ReaderPlanner(
         Map<String, JsonNode> others = new TreeMap<>();
         List<Entry> subscriptions = topic.subscriptions();
         List<Entry> queues = topic.queues();
-        for (JsonNode other : api.list(topic.path() + "/subscriptions")) {
-            String name = other.path("subscription_name").asText();
+        for (SubscriptionData other : api.list(topic.path() + "/subscriptions", SubscriptionList.class)) {
+            String name = other.subscriptionName();
             // Nobody can declare a replay, and it ends by itself.
-            if (!other.has("replay") && !declaresCalls(subscriptions, name)) {
-                others.put("subscription " + name, other);
+            if (other.replay().isEmpty() && !declaresCalls(subscriptions, name)) {
+                others.put("subscription " + name, WireJson.tree(other));
             }
         }
         for (String name : api.groupsWithQueueOn(topic.name())) {

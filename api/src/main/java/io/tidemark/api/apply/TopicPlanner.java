@@ -1,25 +1,32 @@
 package io.tidemark.api.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.Consents;
 import io.tidemark.common.ErrorName;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.wire.ConfigChange;
+import io.tidemark.wire.Consent;
+import io.tidemark.wire.NewTopicData;
+import io.tidemark.wire.TopicChange;
+import io.tidemark.wire.TopicConfigChanges;
+import io.tidemark.wire.TopicConfigList;
+import io.tidemark.wire.TopicData;
+import io.tidemark.wire.WireJson;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Plans the partitions and configs of topics. */
@@ -64,21 +71,19 @@ final class TopicPlanner {
         if (isForLetters) {
             DeadLetterTopics.CONFIGS.forEach(configs::putIfAbsent);
         }
-        ObjectNode body = ApplyPlan.withConfigs("configs", configs).put("topic_name", topic.name());
-        partitions
-                .or(() -> isForLetters ? Optional.of(1L) : Optional.empty())
-                .ifPresent(count -> body.put("partitions_count", count));
-        JsonNode valid = api.send("POST", "/topics", body.deepCopy().put("validate_only", true));
-        String change = "create, partitions " + valid.path("partitions_count")
-                + (configs.isEmpty() ? "" : ", configs " + configs);
-        plan.add(Phase.TOPIC, topic, change, "POST", "/topics", body);
+        Optional<Integer> count =
+                partitions.map(Long::intValue).or(() -> isForLetters ? Optional.of(1) : Optional.empty());
+        NewTopicData body = NewTopicData.of(topic.name(), count, configs);
+        TopicData valid = ClusterApi.read(api.send("POST", "/topics", WireJson.tree(body.asDryRun())), TopicData.class);
+        String change =
+                "create, partitions " + valid.partitionsCount() + (configs.isEmpty() ? "" : ", configs " + configs);
+        plan.add(Phase.TOPIC, topic, change, "POST", "/topics", WireJson.tree(body));
     }
 
     private void configure(Entry topic, Map<String, String> configs, Optional<Long> growth) {
         Map<String, String> listed = new HashMap<>();
-        for (JsonNode config : api.list(topic.path() + "/configs")) {
-            listed.put(config.path("name").asText(), config.path("value").asText());
-        }
+        api.list(topic.path() + "/configs", TopicConfigList.class)
+                .forEach(config -> listed.put(config.name(), config.value()));
         TopicConfig before = HttpErrorConverter.valueOf(TopicConfig.ofStored(listed, Map.of()));
         TopicConfig after = HttpErrorConverter.valueOf(before.altered(configs.entrySet().stream()
                 .map(config -> TopicConfigChange.set(config.getKey(), config.getValue()))
@@ -91,17 +96,23 @@ final class TopicPlanner {
             String change = configs.keySet().stream()
                     .map(name -> name + " " + value(before, name) + " -> " + value(after, name))
                     .collect(Collectors.joining(", "));
-            addJudged(topic, change, "POST", topic.path() + "/configs:alter", ApplyPlan.withConfigs("data", configs));
+            List<ConfigChange> data = ApplyPlan.setting(configs);
+            addJudged(
+                    topic,
+                    change,
+                    "POST",
+                    topic.path() + "/configs:alter",
+                    (validateOnly, allow) -> new TopicConfigChanges(data, validateOnly, allow));
         }
     }
 
     private void requireNoRecords(Entry topic, long partitions) {
-        ObjectNode body = StrictJsonMapper.object().put("partitions_count", partitions);
-        body.put("validate_only", true).putArray("allow");
+        TopicChange body =
+                new TopicChange(Math.toIntExact(partitions), /* validateOnly= */ true, Optional.of(List.of()));
         try {
-            api.send("PATCH", topic.path(), body);
+            api.send("PATCH", topic.path(), WireJson.tree(body));
         } catch (HttpErrorException e) {
-            if (ErrorName.CONSENT_NEEDED.name().equals(e.problem().fields().get("error_name"))) {
+            if (e.problem().details().name().equals(Optional.of(ErrorName.CONSENT_NEEDED))) {
                 throw topic.refused(ApplyPlan.COMPACTION_WITH_GROWTH);
             }
             throw e;
@@ -113,15 +124,25 @@ final class TopicPlanner {
             throw topic.refused(
                     "it has " + partitions + " partitions, and cannot get fewer. Declare that number, or none.");
         }
-        ObjectNode body = StrictJsonMapper.object().put("partitions_count", wanted);
-        addJudged(topic, "partitions " + partitions + " -> " + wanted, "PATCH", topic.path(), body);
+        addJudged(
+                topic,
+                "partitions " + partitions + " -> " + wanted,
+                "PATCH",
+                topic.path(),
+                (validateOnly, allow) -> new TopicChange(Math.toIntExact(wanted), validateOnly, allow));
     }
 
     /** The API judges the consent now, so that a refusal comes before the first change, and again with the change. */
-    private void addJudged(Entry topic, String change, String method, String path, ObjectNode body) {
-        body.set("allow", topic.fields().value("allow").orElseGet(body::arrayNode));
-        api.send(method, path, body.deepCopy().put("validate_only", true));
-        plan.add(Phase.TOPIC, topic, change, method, path, body);
+    private void addJudged(
+            Entry topic,
+            String change,
+            String method,
+            String path,
+            BiFunction<Boolean, Optional<List<Consent>>, Record> body) {
+        Optional<List<Consent>> allow =
+                Optional.of(Consents.allowedIn(topic.fields()).orElse(List.of()));
+        api.send(method, path, WireJson.tree(body.apply(true, allow)));
+        plan.add(Phase.TOPIC, topic, change, method, path, WireJson.tree(body.apply(false, allow)));
     }
 
     private static String value(TopicConfig config, String name) {

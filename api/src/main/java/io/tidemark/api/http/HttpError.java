@@ -1,13 +1,13 @@
 package io.tidemark.api.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.common.ErrorName;
 import io.tidemark.common.KafkaErrorDetails;
-import java.util.Collections;
+import io.tidemark.wire.ProblemData;
+import io.tidemark.wire.WireJson;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * An error that is sent to a client. It is about the whole request, or about one part such as a record.
@@ -16,14 +16,14 @@ import java.util.TreeMap;
  *     the code 409.
  * @param message what was wrong, what was expected and what to do
  * @param refusal Kafka's error; absent if Kafka has no error for this problem
- * @param fields further fields of the JSON, each a text or a {@link JsonNode}
+ * @param details what lets a program tell this error from others with the same code
  */
 public record HttpError(
         int errorCode,
         String message,
         Optional<KafkaErrorDetails> refusal,
         Map<String, String> headers,
-        Map<String, ?> fields) {
+        ErrorDetails details) {
     public static final HttpError NOTHING_AT_PATH = new HttpError(40404, "There is nothing at this path.");
 
     public static final HttpError NO_GROUPS = new HttpError(
@@ -39,15 +39,18 @@ public record HttpError(
 
     public HttpError {
         headers = Map.copyOf(headers);
-        fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }
 
     public HttpError(int errorCode, String message, Optional<KafkaErrorDetails> refusal, Map<String, String> headers) {
-        this(errorCode, message, refusal, headers, Map.of());
+        this(errorCode, message, refusal, headers, ErrorDetails.NONE);
     }
 
     public HttpError(int errorCode, String message) {
         this(errorCode, message, Optional.empty(), Map.of());
+    }
+
+    public HttpError(int errorCode, String message, ErrorDetails details) {
+        this(errorCode, message, Optional.empty(), Map.of(), details);
     }
 
     /** Returns an error with status 503 that tells the client to send the request again. */
@@ -64,21 +67,28 @@ public record HttpError(
      * failed, it is a part of the body.
      */
     public ObjectNode toJson() {
-        ObjectNode json = StrictJsonMapper.object().put("error_code", errorCode).put("message", message);
-        fields.forEach(
-                (name, value) -> json.set(name, value instanceof JsonNode node ? node : json.textNode((String) value)));
-        refusal.ifPresent(refused -> {
-            json.put("kafka_error", refused.error().name());
-            json.put("kafka_error_code", refused.error().code());
-            if (!refused.recordErrors().isEmpty()) {
-                ArrayNode errors = json.putArray("record_errors");
-                refused.recordErrors()
-                        .forEach(error -> errors.addObject()
-                                .put("batch_index", error.batchIndex())
-                                .put("message", error.message()));
-            }
-        });
-        return json;
+        return WireJson.tree(toProblem());
+    }
+
+    public ProblemData toProblem() {
+        List<ProblemData.RecordError> recordErrors =
+                refusal.map(KafkaErrorDetails::recordErrors).orElse(List.of()).stream()
+                        .map(error -> new ProblemData.RecordError(error.batchIndex(), error.message()))
+                        .toList();
+        return new ProblemData(
+                errorCode,
+                message,
+                details.name().map(ErrorName::name),
+                details.field(),
+                details.needs(),
+                details.reason(),
+                details.value(),
+                refusal.map(refused -> refused.error().name()),
+                refusal.map(refused -> (int) refused.error().code()),
+                recordErrors,
+                /* partitionId= */ Optional.empty(),
+                /* offset= */ Optional.empty(),
+                /* error= */ Optional.empty());
     }
 
     public ApiReply toReply() {

@@ -21,11 +21,11 @@ public final class HttpErrorConverter {
     public static HttpError problem(KafkaErrorDetails refusal) {
         int code = errorCode(refusal.error());
         Map<String, String> headers = code / 100 == 503 ? RETRY_AFTER_ONE_SECOND : Map.of();
-        Map<String, String> fields = refusal.name()
+        ErrorDetails details = refusal.name()
                 .or(() -> code / 100 == 413 ? Optional.of(ErrorName.TOO_LARGE) : Optional.empty())
-                .map(name -> Map.of("error_name", name.name()))
-                .orElse(Map.of());
-        return new HttpError(code, refusal.message(), Optional.of(refusal), headers, fields);
+                .map(ErrorDetails::of)
+                .orElse(ErrorDetails.NONE);
+        return new HttpError(code, refusal.message(), Optional.of(refusal), headers, details);
     }
 
     public static HttpError outcomeUnknown(String message) {

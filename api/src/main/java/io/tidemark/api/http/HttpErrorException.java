@@ -1,9 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.common.ErrorName;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Thrown to answer a request with an error. {@link HttpApi} catches it and sends the error. */
@@ -46,14 +44,12 @@ public final class HttpErrorException extends RuntimeException {
         return new HttpErrorException(new HttpError(40000, message));
     }
 
-    private static HttpErrorException badRequest(String message, Map<String, String> fields) {
-        return new HttpErrorException(new HttpError(40000, message, Optional.empty(), Map.of(), fields));
+    private static HttpErrorException badRequest(String message, ErrorDetails details) {
+        return new HttpErrorException(new HttpError(40000, message, details));
     }
 
     public static HttpErrorException tooMany(String excess) {
-        return badRequest(
-                excess + ": send the rest in another request.",
-                Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name()));
+        return badRequest(excess + ": send the rest in another request.", ErrorDetails.of(ErrorName.TOO_MANY_RECORDS));
     }
 
     /** Returns an exception with status 413 for a batch of logs that is too large. */
@@ -61,39 +57,39 @@ public final class HttpErrorException extends RuntimeException {
         return new HttpErrorException(new HttpError(
                 41300,
                 "The request has " + excess + ": send smaller batches.",
-                Optional.empty(),
-                Map.of(),
-                Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name())));
+                ErrorDetails.of(ErrorName.TOO_MANY_RECORDS)));
     }
 
     public static HttpErrorException unknownField(String where, String field, List<String> known) {
         return badRequest(
                 where + " has the unknown field \"" + field + "\": allowed are " + String.join(", ", known) + ".",
-                Map.of("error_name", ErrorName.UNKNOWN_FIELD.name(), "field", field));
+                ErrorDetails.ofField(ErrorName.UNKNOWN_FIELD, field, Optional.empty()));
     }
 
     /** Returns the same error with an {@code error_name}. */
     public HttpErrorException named(ErrorName name) {
-        return withFields(Map.of("error_name", name.name()));
+        return with(problem.details().withName(name));
     }
 
     public Optional<ErrorName> errorName() {
-        return Optional.ofNullable(problem.fields().get("error_name")).map(name -> ErrorName.valueOf(name.toString()));
+        return problem.details().name();
     }
 
     public static HttpErrorException decimalMarkNeeded(String field, String value) {
         return badRequest(
                 "What \"" + value + "\" in " + field + " means depends on the decimal mark."
                         + " Set decimal_mark to point for numbers such as 1,200.5, or to comma for 1.200,5.",
-                Map.of("error_name", ErrorName.DECIMAL_MARK_NEEDED.name(), "field", field, "value", value));
+                ErrorDetails.ofField(ErrorName.DECIMAL_MARK_NEEDED, field, Optional.of(value)));
     }
 
-    /** Returns a copy whose JSON has these fields too. */
-    public HttpErrorException withFields(Map<String, String> added) {
-        Map<String, Object> fields = new HashMap<>(problem.fields());
-        fields.putAll(added);
+    /** Returns the same error with a {@code field} and the {@code reason} why it is invalid. */
+    public HttpErrorException withReason(String field, String reason) {
+        return with(problem.details().withReason(field, reason));
+    }
+
+    private HttpErrorException with(ErrorDetails details) {
         return new HttpErrorException(
-                new HttpError(problem.errorCode(), problem.message(), problem.refusal(), problem.headers(), fields),
+                new HttpError(problem.errorCode(), problem.message(), problem.refusal(), problem.headers(), details),
                 location);
     }
 

@@ -1,8 +1,8 @@
 package io.tidemark.api.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.route.PathTemplate;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.wire.ProblemData;
 import java.util.Map;
 
 /** The errors of the Iceberg catalog. Its clients read only the field {@code error}, and choose an exception by its type. */
@@ -43,11 +43,8 @@ public final class IcebergErrors {
             return problem.toReply();
         }
         String type = problem.status() == 401 ? "NotAuthorizedException" : "RESTException";
-        ObjectNode json = problem.toJson();
-        json.putObject("error")
-                .put("message", problem.message())
-                .put("type", TYPES.getOrDefault(problem, type))
-                .put("code", problem.status());
-        return ApiReply.json(problem.status(), json).with(problem.headers());
+        ProblemData.IcebergError error =
+                new ProblemData.IcebergError(problem.message(), TYPES.getOrDefault(problem, type), problem.status());
+        return ApiReply.json(problem.status(), problem.toProblem().with(error)).with(problem.headers());
     }
 }

@@ -105,7 +105,7 @@ public final class QueryParameters {
     /** Returns the error for a parameter; {@code reason} is the rest of the sentence after its name. */
     public HttpErrorException invalid(String name, String reason) {
         return HttpErrorException.badRequest("The " + noun + " " + name + " " + reason + ".")
-                .withFields(Map.of("field", name, "reason", reason));
+                .withReason(name, reason);
     }
 
     public Optional<String> text(String name) {

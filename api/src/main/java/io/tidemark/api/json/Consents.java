@@ -1,11 +1,10 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.tidemark.api.http.ErrorDetails;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.common.ErrorName;
 import io.tidemark.wire.Consent;
+import io.tidemark.wire.ProblemData.Need;
 import io.tidemark.wire.WireJson;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +14,6 @@ import java.util.stream.Collectors;
 /** Reads the confirmations in a list {@code allow}, and builds the error for those that are missing. */
 public final class Consents {
     private Consents() {}
-
-    /** Why a change needs a confirmation. */
-    public record Need(Consent consent, String reason) {}
 
     /** Returns empty if the object has no such list. An empty list confirms nothing. */
     public static Optional<List<Consent>> allowedIn(JsonFieldReader object) {
@@ -32,14 +28,10 @@ public final class Consents {
 
     /** Returns the error for a request that lacks these confirmations. */
     public static HttpErrorException refusal(List<Need> open) {
-        ArrayNode json = StrictJsonMapper.object().arrayNode();
-        for (Need need : open) {
-            json.addObject().put("allow", need.consent().word()).put("reason", need.reason());
-        }
+
         String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
-                + open.stream().map(need -> need.consent().word()).distinct().collect(Collectors.joining(" and "))
+                + open.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and "))
                 + " to the list allow.";
-        Map<String, ?> fields = Map.of("error_name", ErrorName.CONSENT_NEEDED.name(), "needs", json);
-        return new HttpErrorException(new HttpError(40002, message, Optional.empty(), Map.of(), fields));
+        return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(open)));
     }
 }

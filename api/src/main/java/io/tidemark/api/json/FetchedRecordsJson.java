@@ -13,6 +13,8 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.wire.RecordList;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -107,12 +109,13 @@ public final class FetchedRecordsJson {
 
     /** Returns the JSON response to the fetch request. */
     public Bytes toResponse() {
-        Bytes head = Bytes.wrap(StrictJsonMapper.bytes(StrictJsonMapper.object()
-                .put("kind", "KafkaRecordList")
-                .put("high_watermark", fetched.highWatermark())
-                .put("last_stable_offset", fetched.lastStableOffset())
-                .put("log_start_offset", fetched.logStartOffset())
-                .put("next_offset", nextOffset())));
+        RecordList fields = new RecordList(
+                fetched.highWatermark(),
+                fetched.lastStableOffset(),
+                fetched.logStartOffset(),
+                nextOffset(),
+                /* data= */ List.of());
+        Bytes head = Bytes.wrap(StrictJsonMapper.bytes(WireJson.tree(fields)));
         List<Bytes> parts = new ArrayList<>(List.of(head.slice(0, head.size() - 1), DATA));
         for (int i = 0; i < entries.size(); i++) {
             parts.add(i == 0 ? Bytes.EMPTY : COMMA);

@@ -183,7 +183,7 @@ public final class JsonFieldReader {
     static HttpErrorException invalid(String where, String name, String reason) {
         HttpErrorException error = HttpErrorException.at(where, name + " " + reason + ".");
         // The name alone does not identify a field of a nested object.
-        return where.equals(StrictJsonMapper.BODY) ? error.withFields(Map.of("field", name, "reason", reason)) : error;
+        return where.equals(StrictJsonMapper.BODY) ? error.withReason(name, reason) : error;
     }
 
     private static boolean outside(long value, long min, long max) {

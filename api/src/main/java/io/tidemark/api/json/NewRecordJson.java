@@ -9,7 +9,6 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.record.RecordPart;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -83,7 +82,7 @@ public record NewRecordJson(
         } catch (HttpErrorException e) {
             // With these fields, a client can name the record in its own way, such as by its line in a file.
             throw e.location()
-                    .map(location -> e.withFields(Map.of("field", name, "reason", location.reason())))
+                    .map(location -> e.withReason(name, location.reason()))
                     .orElse(e);
         }
     }

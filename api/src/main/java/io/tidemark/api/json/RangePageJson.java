@@ -1,7 +1,6 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
@@ -17,9 +16,16 @@ import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.wire.EndOffset;
+import io.tidemark.wire.HeldBackOffsets;
+import io.tidemark.wire.LostOffsets;
+import io.tidemark.wire.RecordPage;
+import io.tidemark.wire.UncomparedData;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Writes one page of a time range as JSON, and says how much of it a record needs. Thread-safe. */
@@ -62,30 +68,39 @@ public final class RangePageJson {
 
     /** @param advisesPause whether the page has the field {@code retry_after_ms} */
     public Bytes page(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
-        return page(page, advisesPause, maxParallel, isCompacted, json -> {});
+        return StrictJsonMapper.writeObject(json -> {
+            StrictJsonMapper.writeFields(json, fields(page, advisesPause, maxParallel, isCompacted, Optional.empty()));
+            writeRecords(json, page);
+        });
     }
 
-    /** @param more writes further fields */
-    public Bytes page(
-            RangePage page,
-            boolean advisesPause,
-            int maxParallel,
-            boolean isCompacted,
-            StrictJsonMapper.ValueWriter more) {
+    /** What only a page of stats has. */
+    public record Stats(
+            List<RangePage.LostOffsets> tooLarge,
+            Optional<Integer> digits,
+            Map<String, Long> withoutNumber,
+            StrictJsonMapper.ValueWriter rows) {}
+
+    public Bytes statsPage(RangePage page, int maxParallel, Stats stats) {
         return StrictJsonMapper.writeObject(json -> {
-            json.writeStringField("kind", "KafkaRecordPage");
-            writeProgress(json, page, advisesPause);
-            writeStart(json, page, isCompacted);
-            writeOffer(json, page, maxParallel);
-            more.write(json);
-            json.writeArrayFieldStart("data");
-            for (RangeRecord found : page.records()) {
-                json.writeStartObject();
-                writeFields(json, found);
-                json.writeEndObject();
-            }
+            StrictJsonMapper.writeFields(
+                    json,
+                    fields(page, /* advisesPause= */ false, maxParallel, /* isCompacted= */ false, Optional.of(stats)));
+            json.writeArrayFieldStart("rows");
+            stats.rows().write(json);
             json.writeEndArray();
+            writeRecords(json, page);
         });
+    }
+
+    private void writeRecords(JsonGenerator json, RangePage page) throws IOException {
+        json.writeArrayFieldStart("data");
+        for (RangeRecord found : page.records()) {
+            json.writeStartObject();
+            writeFields(json, found);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     public Bytes record(RangeRecord found) {
@@ -104,104 +119,75 @@ public final class RangePageJson {
 
     /** Returns an object with the fields of a page that say how far the read is. */
     public static Bytes progress(RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted) {
-        return StrictJsonMapper.writeObject(json -> {
-            writeProgress(json, page, advisesPause);
-            writeStart(json, page, isCompacted);
-            writeOffer(json, page, maxParallel);
-        });
+        ObjectNode fields = WireJson.tree(fields(page, advisesPause, maxParallel, isCompacted, Optional.empty()));
+        return Bytes.wrap(StrictJsonMapper.write(json -> json.writeTree(fields.without("kind"))));
     }
 
     /** Returns the data of the event that ends a page in a stream. */
     public static Bytes checkpoint(RangePage page) {
-        return StrictJsonMapper.writeObject(json -> writeProgress(json, page, /* advisesPause= */ false));
+        RecordPage.Checkpoint fields = new RecordPage.Checkpoint(
+                page.nextToken(), !page.caughtUp().isEmpty(), uncompared(page.uncompared()), offsets(page.lost()));
+        return StrictJsonMapper.writeObject(json -> StrictJsonMapper.writeFields(json, fields));
     }
 
-    private static void writeProgress(JsonGenerator json, RangePage page, boolean advisesPause) throws IOException {
-        if (page.nextToken().isPresent()) {
-            json.writeStringField("next_page_token", page.nextToken().get());
-        }
-        if (!page.caughtUp().isEmpty()) {
-            json.writeBooleanField("caught_up", true);
-        }
-        if (advisesPause) {
-            json.writeNumberField("retry_after_ms", page.retryAfter().toMillis());
-        }
-        if (page.uncompared().count() > 0) {
-            json.writeObjectField("uncompared", uncompared(page.uncompared()));
-        }
-        writeOffsets(json, "lost", page.lost());
+    /** Returns the page without its streamed lists. With {@code read_bytes}, it offers to cut the rest into splits. */
+    private static RecordPage fields(
+            RangePage page, boolean advisesPause, int maxParallel, boolean isCompacted, Optional<Stats> stats) {
+        Optional<RangePage.Start> start = page.start();
+        Optional<Long> readBytes = page.readBytes().stream().boxed().findFirst();
+        return new RecordPage(
+                page.nextToken(),
+                !page.caughtUp().isEmpty(),
+                advisesPause ? Optional.of(Math.toIntExact(page.retryAfter().toMillis())) : Optional.empty(),
+                uncompared(page.uncompared()),
+                offsets(page.lost()),
+                start.map(fixed -> fixed.topicId().toString()),
+                isCompacted && start.isPresent(),
+                start.map(RangePageJson::endOffsets),
+                heldBack(start.map(RangePage.Start::heldBack).orElse(List.of())),
+                start.flatMap(RangePage.Start::token),
+                readBytes.isPresent() ? Optional.of(maxParallel) : Optional.empty(),
+                readBytes,
+                offsets(stats.map(Stats::tooLarge).orElse(List.of())),
+                stats.flatMap(Stats::digits),
+                stats.map(Stats::withoutNumber),
+                /* rows= */ List.of(),
+                /* data= */ List.of(),
+                /* maxParallelSetting= */ Optional.empty(),
+                /* splits= */ List.of());
     }
 
-    public static void writeOffsets(JsonGenerator json, String name, List<RangePage.LostOffsets> all)
-            throws IOException {
-        if (!all.isEmpty()) {
-            json.writeArrayFieldStart(name);
-            for (RangePage.LostOffsets lost : all) {
-                json.writeStartObject();
-                json.writeNumberField("partition_id", lost.partition());
-                json.writeNumberField("from_offset", lost.from());
-                json.writeNumberField("to_offset", lost.to());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        }
-    }
-
-    /** Tells the caller that it can cut the rest of the read into splits. */
-    private static void writeOffer(JsonGenerator json, RangePage page, int maxParallel) throws IOException {
-        if (page.readBytes().isPresent()) {
-            json.writeNumberField("max_parallel", maxParallel);
-            json.writeNumberField("read_bytes", page.readBytes().getAsLong());
-        }
+    private static List<LostOffsets> offsets(List<RangePage.LostOffsets> ranges) {
+        return ranges.stream()
+                .map(range -> new LostOffsets(range.partition(), range.from(), range.to()))
+                .toList();
     }
 
     /** @throws HttpErrorException 400 if a record needs a decimal mark. No response may leave such a record out. */
-    public static ObjectNode uncompared(Uncompared records) {
-        ObjectNode json = StrictJsonMapper.object().put("count", records.count());
-        if (records.example().isPresent()) {
-            Uncompared.Example example = records.example().get();
-            if (example.needsDecimalMark()) {
-                throw HttpErrorException.decimalMarkNeeded(Condition.nameOf(example.field()), example.value());
-            }
-            json.putObject("example")
-                    .put("field", example.field())
-                    .put("value", example.value())
-                    .put("expected", example.expected());
+    public static Optional<UncomparedData> uncompared(Uncompared records) {
+        if (records.count() == 0) {
+            return Optional.empty();
         }
-        return json;
+        return Optional.of(new UncomparedData(records.count(), records.example().map(RangePageJson::example)));
     }
 
-    public static ArrayNode heldBack(List<HeldBack> partitions) {
-        ArrayNode json = StrictJsonMapper.object().arrayNode();
-        partitions.forEach(held -> json.addObject()
-                .put("partition_id", held.partition())
-                .put("offsets", held.offsets())
-                .put("may_be_in_range", held.mayBeInRange()));
-        return json;
+    private static UncomparedData.Example example(Uncompared.Example example) {
+        if (example.needsDecimalMark()) {
+            throw HttpErrorException.decimalMarkNeeded(Condition.nameOf(example.field()), example.value());
+        }
+        return new UncomparedData.Example(example.field(), example.value(), example.expected());
     }
 
-    private static void writeStart(JsonGenerator json, RangePage page, boolean isCompacted) throws IOException {
-        if (page.start().isEmpty()) {
-            return;
-        }
-        RangePage.Start start = page.start().get();
-        json.writeStringField("topic_id", start.topicId().toString());
-        if (isCompacted) {
-            json.writeBooleanField("compacted", true);
-        }
-        json.writeArrayFieldStart("end_offsets");
-        for (Map.Entry<Integer, Long> end : new TreeMap<>(start.endOffsets()).entrySet()) {
-            json.writeStartObject();
-            json.writeNumberField("partition_id", end.getKey());
-            json.writeNumberField("offset", end.getValue());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        if (!start.heldBack().isEmpty()) {
-            json.writeObjectField("held_back", heldBack(start.heldBack()));
-        }
-        if (start.token().isPresent()) {
-            json.writeStringField("page_token", start.token().get());
-        }
+    public static List<HeldBackOffsets> heldBack(List<HeldBack> partitions) {
+        return partitions.stream()
+                .map(held -> new HeldBackOffsets(held.partition(), held.offsets(), held.mayBeInRange()))
+                .toList();
+    }
+
+    private static List<EndOffset> endOffsets(RangePage.Start start) {
+        return new TreeMap<>(start.endOffsets())
+                .entrySet().stream()
+                        .map(end -> new EndOffset(end.getKey(), end.getValue()))
+                        .toList();
     }
 }

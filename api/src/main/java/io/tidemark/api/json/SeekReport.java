@@ -5,6 +5,7 @@ import io.tidemark.api.invocation.Change;
 import io.tidemark.delivery.SeekEffect;
 import io.tidemark.wire.Consent;
 import io.tidemark.wire.Move;
+import io.tidemark.wire.ProblemData;
 import java.util.List;
 import java.util.Locale;
 
@@ -48,7 +49,7 @@ public final class SeekReport {
             String reason = skippedWithoutConsent == 1
                     ? "This seek skips 1 record that waits."
                     : String.format(Locale.ROOT, "This seek skips %,d records that wait.", skippedWithoutConsent);
-            throw Consents.refusal(List.of(new Consents.Need(Consent.SKIP_RECORDS, reason)));
+            throw Consents.refusal(List.of(new ProblemData.Need(Consent.SKIP_RECORDS, reason)));
         }
         return effects.stream()
                 .map(effect -> new Move(

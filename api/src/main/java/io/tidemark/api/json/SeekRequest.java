@@ -26,7 +26,7 @@ public record SeekRequest(
             throw invalid("timestamp", problem + ": give either a time, or partition_id and offset");
         }
         boolean validateOnly = seek.validateOnly().orElse(false);
-SeekReport report = new SeekReport(timestampMs.isPresent(), validateOnly, seek.allow());
+        SeekReport report = new SeekReport(timestampMs.isPresent(), validateOnly, seek.allow());
         if (timestampMs.isPresent() && seek.forwardOnly()) {
             throw invalid("forward_only", "needs partition_id and offset");
         }

@@ -118,9 +118,7 @@ public final class WriteConditionJson {
                                 + " offset: --if-end " + offset + " in the command, and " + (offset - 1)
                                 + " in a client.");
         };
-        return ApiReply.json(
-                        error.status(),
-                        error.toJson().put("partition_id", unmet.partition()).put("offset", offset))
+        return ApiReply.json(error.status(), error.toProblem().at(Optional.of(unmet.partition()), offset))
                 .with(error.headers());
     }
 

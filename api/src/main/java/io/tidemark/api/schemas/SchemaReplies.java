@@ -1,7 +1,7 @@
 package io.tidemark.api.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.GatewayResponse;
@@ -16,34 +16,43 @@ import io.tidemark.registry.subject.SubjectVersion;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.wire.RegisteredSchemaData;
+import io.tidemark.wire.SchemaReferenceData;
+import io.tidemark.wire.SubjectVersionData;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes the answers of the registry to one request. */
 record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
-    ObjectNode version(String subject, SubjectVersion version) {
-        ObjectNode json = StrictJsonMapper.object().put("subject", subject).put("version", version.number());
-        json.setAll(schema(lookup.existing(version.id())));
-        return version.deleted() ? json.put("deleted", true) : json;
+    SubjectVersionData version(String subject, SubjectVersion version) {
+        RegisteredSchemaData schema = schema(lookup.existing(version.id()));
+        return new SubjectVersionData(
+                /* warning= */ Optional.empty(),
+                subject,
+                version.number(),
+                schema.id(),
+                schema.guid(),
+                schema.schemaType(),
+                schema.references(),
+                schema.metadata(),
+                schema.schema(),
+                version.deleted());
     }
 
-    ObjectNode schema(StoredSchema schema) {
+    RegisteredSchemaData schema(StoredSchema schema) {
         SchemaContent content = schema.content();
-        ObjectNode json = StrictJsonMapper.object()
-                .put("id", schema.id())
-                .put("guid", schema.guid().toString())
-                .put("schemaType", content.type().name());
-        for (SchemaContent.Link link : content.links()) {
-            json.withArrayProperty("references")
-                    .addObject()
-                    .put("name", link.reference().name())
-                    .put("subject", link.reference().subject())
-                    .put("version", link.reference().version());
-        }
-        content.metadata().ifPresent(metadata -> json.putRawValue("metadata", new RawValue(metadata)));
-        return json.put("schema", text(schema));
+        List<SchemaReferenceData> references = content.links().stream()
+                .map(SchemaContent.Link::reference)
+                .map(reference -> new SchemaReferenceData(reference.name(), reference.subject(), reference.version()))
+                .toList();
+        Optional<JsonNode> metadata =
+                content.metadata().map(json -> JsonNodeFactory.instance.rawValueNode(new RawValue(json)));
+        return new RegisteredSchemaData(
+                schema.id(), schema.guid().toString(), content.type().name(), references, metadata, text(schema));
     }
 
     /** Returns an answer that is only the text of a schema. */

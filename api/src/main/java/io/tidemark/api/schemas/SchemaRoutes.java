@@ -4,10 +4,8 @@ import static java.util.Map.entry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.ApiReply;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.StoredSchema;
 import io.tidemark.registry.subject.SubjectVersion;
@@ -16,8 +14,13 @@ import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.schemas.registry.SubjectNames;
 import io.tidemark.schemas.registry.SubjectReader;
+import io.tidemark.wire.ContextAndId;
+import io.tidemark.wire.RegistryId;
+import io.tidemark.wire.VersionName;
+import io.tidemark.wire.WireJson;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -55,15 +58,13 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
     }
 
     private static JsonNode contextAndId(StoredSchema schema) {
-        return StrictJsonMapper.object().put("context", ".").put("id", schema.id());
+        return WireJson.tree(new ContextAndId(".", schema.id()));
     }
 
-    private JsonNode registryId() {
-        ObjectNode json = StrictJsonMapper.object().put("id", "");
-        ObjectNode scope = json.putObject("scope");
-        scope.putArray("path");
-        scope.putObject("clusters").put("kafka-cluster", clusterId).put("schema-registry-cluster", "schema-registry");
-        return json;
+    private RegistryId registryId() {
+        Map<String, String> clusters =
+                new TreeMap<>(Map.of("kafka-cluster", clusterId, "schema-registry-cluster", "schema-registry"));
+        return new RegistryId("", new RegistryId.Scope(List.of(), clusters));
     }
 
     private ApiReply listSchemas(RegistryRequest request) {
@@ -77,7 +78,7 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
                             .map(version -> new SubjectReader.Entry(subject.name(), version));
                 });
         SchemaReplies replies = replies(request);
-        return replies.list(entries, entry -> replies.version(entry.subject(), entry.version()));
+        return replies.list(entries, entry -> WireJson.tree(replies.version(entry.subject(), entry.version())));
     }
 
     private Stream<SubjectReader.Entry> uses(RegistryRequest request) {
@@ -88,9 +89,7 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
     }
 
     private static JsonNode nameAndNumber(SubjectReader.Entry entry) {
-        return StrictJsonMapper.object()
-                .put("subject", entry.subject())
-                .put("version", entry.version().number());
+        return WireJson.tree(new VersionName(entry.subject(), entry.version().number()));
     }
 
     private StoredSchema withId(RegistryRequest request) {

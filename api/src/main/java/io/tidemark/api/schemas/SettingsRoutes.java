@@ -1,9 +1,7 @@
 package io.tidemark.api.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.registry.subject.RegistrySettings.Level;
@@ -13,6 +11,9 @@ import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.registry.SubjectSettings;
+import io.tidemark.wire.RegistryConfig;
+import io.tidemark.wire.RegistryConfigChange;
+import io.tidemark.wire.RegistryMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,20 +68,16 @@ record SettingsRoutes(SubjectSettings settings) {
                         .withOptional("compatibility", level)
                         .withOptional("policy", policy));
         settings.configure(request.subject(), level, policy);
-        ObjectNode answer = StrictJsonMapper.object();
-        level.ifPresent(value -> answer.put("compatibility", value.name()));
-        policy.ifPresent(value -> answer.put(POLICY, value.name()));
+
         List<String> ignored = body.propertyStream()
                 .filter(field -> !KNOWN.contains(field.getKey()) && asksForSomething(field.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
-        if (!ignored.isEmpty()) {
-            answer.put(
-                    "warning",
-                    "These settings have no effect, and were not stored: "
-                            + SchemaException.quoted(String.join(", ", ignored)) + ".");
-        }
-        return ApiReply.json(200, answer);
+        Optional<String> warning = ignored.isEmpty()
+                ? Optional.empty()
+                : Optional.of("These settings have no effect, and were not stored: "
+                        + SchemaException.quoted(String.join(", ", ignored)) + ".");
+        return ApiReply.json(200, new RegistryConfigChange(level.map(Enum::name), policy.map(Enum::name), warning));
     }
 
     /** Clients send null, false or an empty value for the settings that their user has not chosen. */
@@ -130,13 +127,13 @@ record SettingsRoutes(SubjectSettings settings) {
     }
 
     private static ApiReply config(RegistrySettings settings) {
-        ObjectNode answer =
-                StrictJsonMapper.object().put(LEVEL, settings.levelOrDefault().name());
-        settings.policy().ifPresent(policy -> answer.put(POLICY, policy.name()));
-        return ApiReply.json(200, answer);
+        return ApiReply.json(
+                200,
+                new RegistryConfig(
+                        settings.levelOrDefault().name(), settings.policy().map(Enum::name)));
     }
 
     private static ApiReply mode(Mode mode) {
-        return ApiReply.json(200, StrictJsonMapper.object().put("mode", mode.name()));
+        return ApiReply.json(200, new RegistryMode(mode.name()));
     }
 }

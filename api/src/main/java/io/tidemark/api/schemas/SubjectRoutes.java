@@ -6,10 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.ApiReply;
-import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.registry.subject.SubjectVersion;
@@ -17,6 +15,8 @@ import io.tidemark.schemas.registry.Registrar;
 import io.tidemark.schemas.registry.SchemaDefinition;
 import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.schemas.registry.SubjectReader;
+import io.tidemark.wire.CompatibilityData;
+import io.tidemark.wire.Registration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,16 +93,10 @@ record SubjectRoutes(SchemaRegistry registry) {
                 subject,
                 registrar -> origin.map(given -> registrar.importVersion(subject, definition, given))
                         .orElseGet(() -> registrar.register(subject, definition)));
+        String guid = registry.lookup().existing(version.id()).guid().toString();
         // Without the text: clients would cache it for the id, in place of the format that they ask for.
         return ApiReply.json(
-                200,
-                StrictJsonMapper.object()
-                        .put("id", version.id())
-                        .put(
-                                "guid",
-                                registry.lookup().existing(version.id()).guid().toString())
-                        .put("subject", subject)
-                        .put("version", version.number()));
+                200, new Registration(/* warning= */ Optional.empty(), version.id(), guid, subject, version.number()));
     }
 
     private ApiReply find(RegistryRequest request) {
@@ -147,11 +141,8 @@ record SubjectRoutes(SchemaRegistry registry) {
     private ApiReply check(RegistryRequest request, Function<Subject, Optional<SubjectVersion>> compared) {
         Subject subject = registry.lookup().subject(request.readableSubject());
         List<String> messages = registry.registrar().check(subject, compared.apply(subject), definition(request));
-        ObjectNode answer = StrictJsonMapper.object().put("is_compatible", messages.isEmpty());
-        if (request.flag("verbose")) {
-            messages.forEach(answer.putArray("messages")::add);
-        }
-        return ApiReply.json(200, answer);
+        Optional<List<String>> shown = request.flag("verbose") ? Optional.of(messages) : Optional.empty();
+        return ApiReply.json(200, new CompatibilityData(/* warning= */ Optional.empty(), messages.isEmpty(), shown));
     }
 
     /** A subject without versions has no latest one, and every schema is compatible with it. */

@@ -1,6 +1,5 @@
 package io.tidemark.api.stats;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.logformat.LogFormats;
@@ -18,9 +17,10 @@ import io.tidemark.range.Uncompared;
 import io.tidemark.range.Uncompared.Example;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -205,20 +205,13 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
         }
     }
 
-    /** Writes its fields of the page. */
-    public void write(JsonGenerator json) throws IOException {
-        RangePageJson.writeOffsets(json, "too_large", tooLarge);
-        if (query.digits().isPresent()) {
-            json.writeNumberField("digits", query.digits().get());
-        }
-        json.writeObjectFieldStart("without_number");
+    /** Returns the page's rows, and the fields that go with them. */
+    public RangePageJson.Stats result() {
+        Map<String, Long> withoutNumber = new LinkedHashMap<>();
         for (NumberField number : numberFields) {
-            json.writeNumberField(number.name, number.recordsWithout);
+            withoutNumber.put(number.name, number.recordsWithout);
         }
-        json.writeEndObject();
-        json.writeArrayFieldStart("rows");
-        groups.write(json);
-        json.writeEndArray();
+        return new RangePageJson.Stats(tooLarge, query.digits(), withoutNumber, groups::write);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.tidemark.wire.DeliveryList;
 import io.tidemark.wire.NewProducer;
 import io.tidemark.wire.NewQueue;
 import io.tidemark.wire.PartitionOffset;
+import io.tidemark.wire.ProducedBatch;
 import io.tidemark.wire.ProducerData;
 import io.tidemark.wire.QueueData;
 import io.tidemark.wire.SubscriptionData;
@@ -135,9 +136,10 @@ final class Probes {
         Bytes batch = BatchWriter.plain(
                 List.of(new NewRecord(TIME_MS, Optional.empty(), Optional.of(value), List.of())), Optional.empty());
         try {
-            JsonNode stored = api.json(new ApiCall("POST", records, Map.of("Content-Type", OCTETS), batch, false));
-            ApiCall read = ApiCall.get(records + "?offset=" + stored.path("last_offset"))
-                    .withHeader("Accept", OCTETS);
+            ProducedBatch stored = api.call(
+                    new ApiCall("POST", records, Map.of("Content-Type", OCTETS), batch, false), ProducedBatch.class);
+            ApiCall read =
+                    ApiCall.get(records + "?offset=" + stored.lastOffset()).withHeader("Accept", OCTETS);
             if (!Bytes.wrap(api.bytes(read)).contains(value)) {
                 throw new CommandFailure("The batch that was read differs from the one that was written.");
             }

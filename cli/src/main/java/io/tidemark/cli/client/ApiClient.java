@@ -23,6 +23,7 @@ import io.tidemark.wire.ClusterList;
 import io.tidemark.wire.NewTopicData;
 import io.tidemark.wire.PartitionData;
 import io.tidemark.wire.PartitionList;
+import io.tidemark.wire.ProblemData;
 import io.tidemark.wire.ResourceList;
 import io.tidemark.wire.SubscriptionData;
 import io.tidemark.wire.SubscriptionList;
@@ -209,7 +210,7 @@ public final class ApiClient implements Cluster {
         String message = String.valueOf(failure.getMessage());
         return (isTemporary ? failure.getCause() : failure) instanceof ApiRefusal refusal
                 ? new Problem(message, refusal.status(), refusal.body(), isTemporary, refusal.mayHaveApplied)
-                : new Problem(message, 0, MissingNode.getInstance(), isTemporary, mayHaveApplied);
+                : new Problem(message, 0, ProblemData.NONE, isTemporary, mayHaveApplied);
     }
 
     @Override
@@ -331,7 +332,7 @@ public final class ApiClient implements Cluster {
             Answer refused = outcome.answer().orElseThrow();
             if (!hasWaitedForQuota.getAndSet(true)) {
                 System.err.println("tidemark: waiting. "
-                        + Terminal.safe(errorIn(refused.body()).path("message").asText()));
+                        + Terminal.safe(ProblemData.in(errorIn(refused.body())).message()));
             }
             LockSupport.parkNanos(refused.retryAfter().toNanos());
             outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
@@ -349,7 +350,7 @@ public final class ApiClient implements Cluster {
     private boolean isOverQuota(Answer answer) {
         return answer.status() == 429
                 && !answer.retryAfter().isZero()
-                && errorIn(answer.body()).path("error_code").asInt() == OVER_QUOTA;
+                && ProblemData.in(errorIn(answer.body())).errorCode() == OVER_QUOTA;
     }
 
     private static Request request(String prefix, ApiCall call) {
@@ -383,19 +384,21 @@ public final class ApiClient implements Cluster {
     private ApiRefusal refusal(String prefix, ApiCall call, Answer answer, boolean mayHaveApplied) {
         int status = answer.status();
         JsonNode error = errorIn(answer.body());
+        ProblemData problem = ProblemData.in(error);
+        // The errors of a gateway also have a message.
         String message = error.path("message").asText("");
-        if (!error.has("error_code")) {
+        if (problem.errorCode() == 0) {
             message = base + " answered with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
                     + (status == 403 ? " It has refused " + routeOf(prefix, call) + "." : "")
                     + gatewayAdvice(answer);
         }
-        if (status == 401 && (error.has("error_code") || peer == Peer.OTHER_REGISTRY)) {
+        if (status == 401 && (problem.errorCode() != 0 || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
                 answer,
-                error,
+                problem,
                 message,
                 mayHaveApplied || status >= 500,
                 () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));

@@ -1,9 +1,10 @@
 package io.tidemark.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.transport.HttpTransport.Answer;
 import io.tidemark.common.ErrorName;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.wire.ProblemData;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The API has answered with an error. */
@@ -17,15 +18,15 @@ public final class ApiRefusal extends CommandFailure {
     final boolean blamesClock;
 
     private final int status;
-    private final transient JsonNode body;
+    private final transient ProblemData body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(Answer answer, JsonNode body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
+    ApiRefusal(Answer answer, ProblemData body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
         this.mayHaveApplied = mayHaveApplied;
         this.status = answer.status();
-        this.blamesClock = answer.blamesClock() && !body.has("error_code");
+        this.blamesClock = answer.blamesClock() && body.errorCode() == 0;
         this.body = body;
     }
 
@@ -35,7 +36,7 @@ public final class ApiRefusal extends CommandFailure {
         if (refusesUnknownField()) {
             return " The API is older than this command. Upgrade it, or use the command of its release.";
         }
-        if (body.path("error_name").asText().equals(ErrorName.DECIMAL_MARK_NEEDED.name())) {
+        if (is(ErrorName.DECIMAL_MARK_NEEDED)) {
             return " Add --decimal-mark point or --decimal-mark comma.";
         }
         return (status == 403 || status == 404) ? nearestName.get() : "";
@@ -45,31 +46,35 @@ public final class ApiRefusal extends CommandFailure {
         return status;
     }
 
-    /** Returns the answer; a missing node if it is not JSON. */
-    public JsonNode body() {
+    /** Returns {@link ProblemData#NONE} if the response is not one of Tidemark's errors. */
+    public ProblemData body() {
         return body;
+    }
+
+    public boolean is(ErrorName name) {
+        return body.errorName().equals(Optional.of(name.name()));
     }
 
     /** Returns whether the answer lacks Tidemark's error object, so that a gateway or a proxy has made it. */
     public boolean isFromGateway() {
-        return body.path("error_code").asInt() == 0;
+        return body.errorCode() == 0;
     }
 
     public boolean refusesUnknownField() {
-        return body.path("error_name").asText().equals(ErrorName.UNKNOWN_FIELD.name());
+        return is(ErrorName.UNKNOWN_FIELD);
     }
 
     public boolean refusesPageToken() {
-        return body.path("error_name").asText().equals(ErrorName.PAGE_TOKEN_REFUSED.name());
+        return is(ErrorName.PAGE_TOKEN_REFUSED);
     }
 
     /** Returns whether a registry has answered with this error. */
     public boolean is(SchemaError error) {
-        return body.path("error_code").asInt() == error.code();
+        return body.errorCode() == error.code();
     }
 
     /** Returns whether the answer names this error of Kafka, such as TOPIC_ALREADY_EXISTS. */
     public boolean is(String name) {
-        return body.path("kafka_error").asText("").equals(name);
+        return body.kafkaError().equals(Optional.of(name));
     }
 }

@@ -1,9 +1,12 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.wire.Registration;
+import io.tidemark.wire.RegistryMode;
+import io.tidemark.wire.SubjectVersionData;
+import io.tidemark.wire.WireJson;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,9 +55,17 @@ public final class RegistryClient {
         return api.json(call);
     }
 
+    public <T extends Record> T call(ApiCall call, Class<T> response) {
+        return api.call(call, response);
+    }
+
     /** Returns the answer, or empty if its status is 404. */
     public Optional<JsonNode> find(String path) {
         return api.findBytes(path).map(api::parse);
+    }
+
+    public <T extends Record> Optional<T> find(String path, Class<T> response) {
+        return api.find(path, response);
     }
 
     public List<String> subjects(boolean includeDeleted) {
@@ -75,22 +86,34 @@ public final class RegistryClient {
     }
 
     /** @param version a number or {@code latest}. A soft-deleted version is found only by its number. */
-    public JsonNode version(String subject, String version) {
+    public SubjectVersionData version(String subject, String version) {
+        return read(versionAsSent(subject, version));
+    }
+
+    public SubjectVersionData read(JsonNode version) {
+        return WireJson.read(version, SubjectVersionData.class).orElseThrow(api::strangeAnswer);
+    }
+
+    /** Returns a version with all its fields, including those that only another registry knows. */
+    public JsonNode versionAsSent(String subject, String version) {
         return json(ApiCall.get(subjectPath(subject) + "/versions/" + ApiCall.encode(version) + "?deleted="
                 + !version.equalsIgnoreCase("latest")));
     }
 
     /** Registers a schema. That can be repeated, because the registry answers with the version that it has. */
-    public JsonNode register(String subject, JsonNode schema) {
-        return json(
-                ApiCall.json("POST", subjectPath(subject) + "/versions", schema).repeatable());
+    public Registration register(String subject, JsonNode schema) {
+        return call(
+                ApiCall.json("POST", subjectPath(subject) + "/versions", schema).repeatable(), Registration.class);
+    }
+
+    /** Returns the mode that a subject has set itself. */
+    public Optional<String> ownMode(String subject) {
+        return api.find(settingPath("mode", Optional.of(subject)), RegistryMode.class)
+                .map(RegistryMode::mode);
     }
 
     public void setMode(Optional<String> subject, String mode) {
-        json(ApiCall.json(
-                        "PUT",
-                        settingPath("mode", subject),
-                        JsonNodeFactory.instance.objectNode().put("mode", mode))
+        json(ApiCall.json("PUT", settingPath("mode", subject), new RegistryMode(mode))
                 .repeatable());
     }
 

@@ -5,6 +5,8 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.cli.input.TypedOffset;
+import io.tidemark.wire.HistogramBucket;
+import io.tidemark.wire.HistogramData;
 import io.tidemark.wire.PartitionData;
 import java.util.List;
 import java.util.Optional;
@@ -84,10 +86,8 @@ final class DeletedRecords {
     /** The index counts the records, so this reads at most the batches at the ends of the time range. */
     private long count(String timeRange) {
         String query = "/histogram?buckets=1&isolation_level=read_uncommitted" + timeRange;
-        return api.json(ApiCall.get(ApiCall.topicPath(topic.name()) + query))
-                .path("data")
-                .valueStream()
-                .mapToLong(bucket -> bucket.path("at_most").asLong())
+        return api.get(ApiCall.topicPath(topic.name()) + query, HistogramData.class).data().stream()
+                .mapToLong(HistogramBucket::atMost)
                 .sum();
     }
 }

@@ -13,6 +13,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.record.ClientDecoder;
 import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.wire.RegisteredSchemaData;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -88,8 +89,8 @@ final class ExportedSchemaCheck {
         if (decoders.size() == MAX_CACHED_SCHEMAS) {
             decoders.clear();
         }
-        Optional<ClientDecoder> decoder =
-                client.find(path).map(schema -> new ClientDecoder(LoadSchemas.parse(client, schema)));
+        Optional<ClientDecoder> decoder = client.find(path, RegisteredSchemaData.class)
+                .map(schema -> new ClientDecoder(LoadSchemas.parse(client, schema)));
         decoder.ifPresent(found -> decoders.put(path, found));
         return decoder;
     }

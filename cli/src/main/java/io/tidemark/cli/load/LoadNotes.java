@@ -10,6 +10,8 @@ import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicName;
 import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.ProducedBatch;
+import io.tidemark.wire.RecordPage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,9 +102,10 @@ final class LoadNotes {
     static long append(ApiClient api, JsonNode value) {
         NewRecord record = new NewRecord(
                 System.currentTimeMillis(), Optional.empty(), Optional.of(Bytes.utf8(value.toString())), List.of());
-        return api.json(PartitionWriter.append(PARTITION + "/records", List.of(record), Optional.empty()))
-                .path("last_offset")
-                .asLong();
+        return api.call(
+                        PartitionWriter.append(PARTITION + "/records", List.of(record), Optional.empty()),
+                        ProducedBatch.class)
+                .lastOffset();
     }
 
     /** A larger summary waits for more notes, so that summaries take about as much space as notes. */
@@ -117,13 +120,15 @@ final class LoadNotes {
     }
 
     void readNew() {
-        JsonNode page;
+        RecordPage page;
         do {
             // Summaries store page tokens, which fit only this query.
-            page = api.json(ApiCall.get(ApiCall.topicPath(TOPIC) + "/records" + ALL_NOTES
-                    + "&partition=0&follow=true&contains=" + ApiCall.encode(target.id()) + "&page_token="
-                    + ApiCall.encode(pageToken)));
-            for (JsonNode record : page.path("data")) {
+            page = api.get(
+                    ApiCall.topicPath(TOPIC) + "/records" + ALL_NOTES
+                            + "&partition=0&follow=true&contains=" + ApiCall.encode(target.id()) + "&page_token="
+                            + ApiCall.encode(pageToken),
+                    RecordPage.class);
+            for (JsonNode record : page.data()) {
                 JsonNode note = record.at("/value/data");
                 if (NoteSummary.isHead(note, target)) {
                     notesAfterSummary = 0;
@@ -137,8 +142,8 @@ final class LoadNotes {
                     notesAfterSummary++;
                 }
             }
-            pageToken = page.path("next_page_token").asText();
-        } while (!page.path("caught_up").asBoolean());
+            pageToken = page.nextPageToken().orElse("");
+        } while (!page.caughtUp());
     }
 
     private void readAll() {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.RegistryClient;
@@ -14,10 +13,13 @@ import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
 import io.tidemark.schemas.record.RecordEncoder;
+import io.tidemark.wire.RegisteredSchemaData;
+import io.tidemark.wire.SchemaReferenceData;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<Integer, RecordEncoder> encoders) {
     /** The latest version is the one at the time of this call. */
     LoadSchemas(RegistryClient registry, String subject) {
-        this(registry, subject, registry.version(subject, "latest").path("id").asInt(), new ConcurrentHashMap<>());
+        this(registry, subject, registry.version(subject, "latest").id(), new ConcurrentHashMap<>());
     }
 
     RecordEncoder encoder(int id) {
@@ -34,7 +36,7 @@ record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<In
     }
 
     private RecordEncoder download(int id) {
-        JsonNode schema = registry.json(ApiCall.get("/schemas/ids/" + id));
+        RegisteredSchemaData schema = registry.call(ApiCall.get("/schemas/ids/" + id), RegisteredSchemaData.class);
         try {
             return new RecordEncoder(id, parse(registry, schema));
         } catch (SchemaException e) {
@@ -43,19 +45,22 @@ record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<In
     }
 
     /** Parses a schema that the registry has answered with, and downloads its references. */
-    static ParsedSchema parse(RegistryClient registry, JsonNode schema) {
+    static ParsedSchema parse(RegistryClient registry, RegisteredSchemaData schema) {
         return parse(registry, schema, new HashSet<>(), new ArrayList<>());
     }
 
     /** Adds the references of a schema to the list, each after its own references, and then parses the schema. */
     private static ParsedSchema parse(
-            RegistryClient registry, JsonNode schema, Set<String> names, List<ReferencedSchema> references) {
-        for (JsonNode reference : schema.path("references")) {
-            String name = reference.path("name").asText();
+            RegistryClient registry,
+            RegisteredSchemaData schema,
+            Set<String> names,
+            List<ReferencedSchema> references) {
+        for (SchemaReferenceData reference : schema.references()) {
+            String name = reference.name();
             if (names.add(name)) {
-                JsonNode version = registry.version(
-                        reference.path("subject").asText(),
-                        reference.path("version").asText());
+                RegisteredSchemaData version = registry.version(
+                                reference.subject(), String.valueOf(reference.version()))
+                        .registered();
                 ParsedSchema parsed = parse(registry, version, names, references);
                 references.add(new ReferencedSchema(
                         name,
@@ -68,8 +73,9 @@ record LoadSchemas(RegistryClient registry, String subject, int latestId, Map<In
                                 Bytes.EMPTY)));
             }
         }
-        String text = schema.path("schema").asText();
-        return switch (SchemaType.valueOf(schema.path("schemaType").asText(SchemaType.AVRO.name()))) {
+        String text = schema.schema();
+        // Confluent's registry leaves out the type of an Avro schema.
+        return switch (SchemaType.valueOf(Objects.requireNonNullElse(schema.schemaType(), SchemaType.AVRO.name()))) {
             case AVRO -> AvroSchema.parse(text, references);
             case JSON -> JsonSchemaDocument.parse(text, references);
             case PROTOBUF -> ProtobufSchema.parse(text, references);

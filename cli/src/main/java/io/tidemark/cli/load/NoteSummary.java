@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.wire.RecordPage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +76,9 @@ record NoteSummary(List<Long> pieces, String pageToken) {
                 + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
         String token = "";
         for (boolean hasMore = fromMs < toMs; hasMore && records.size() < HEADS_PER_PAGE; hasMore = !token.isEmpty()) {
-            JsonNode page = api.json(ApiCall.get(query + "&page_token=" + token));
-            page.path("data").forEach(records::add);
-            token = page.path("next_page_token").asText();
+            RecordPage page = api.get(query + "&page_token=" + token, RecordPage.class);
+            records.addAll(page.data());
+            token = page.nextPageToken().orElse("");
         }
         Optional<JsonNode> last = records.stream().reduce((older, newer) -> newer);
         Optional<JsonNode> head = last.map(record -> record.at("/value/data"));

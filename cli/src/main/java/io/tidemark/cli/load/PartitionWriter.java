@@ -1,6 +1,5 @@
 package io.tidemark.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
@@ -11,6 +10,7 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.wire.ProducedBatch;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,12 +125,12 @@ final class PartitionWriter {
     private Receipt send(long firstNumber, List<InputRecord> records) {
         int sequence = (int) (firstNumber & Integer.MAX_VALUE);
         Instant now = clock.instant();
-        JsonNode answer = api.json(append(
+        ApiCall call = append(
                 path + "/records",
                 records.stream().map(InputRecord::record).toList(),
-                Optional.of(new ProducerIdAndSequence(producer.id(), producer.epoch(), sequence))));
+                Optional.of(new ProducerIdAndSequence(producer.id(), producer.epoch(), sequence)));
         return new Receipt(
-                firstNumber, records.size(), answer.path("last_offset").asLong() + 1, now);
+                firstNumber, records.size(), api.call(call, ProducedBatch.class).lastOffset() + 1, now);
     }
 
     private void note(Receipt receipt) {

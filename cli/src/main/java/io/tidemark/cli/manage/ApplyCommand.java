@@ -16,12 +16,12 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.common.ErrorName;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -108,9 +108,8 @@ public final class ApplyCommand implements Runnable {
                         ? refusal.status()
                         : 502;
                 var failure = new HttpErrorException(new HttpError(status, String.valueOf(e.getMessage())));
-                if (e instanceof ApiRefusal refusal && refusal.body().has("error_name")) {
-                    throw failure.withFields(Map.of(
-                            "error_name", refusal.body().path("error_name").asText()));
+                if (e instanceof ApiRefusal refusal && refusal.is(ErrorName.CONSENT_NEEDED)) {
+                    throw failure.named(ErrorName.CONSENT_NEEDED);
                 }
                 throw failure;
             }

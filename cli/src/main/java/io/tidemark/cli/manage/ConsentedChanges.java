@@ -1,15 +1,14 @@
 package io.tidemark.cli.manage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.common.ErrorName;
 import io.tidemark.wire.Consent;
+import io.tidemark.wire.ProblemData;
 import io.tidemark.wire.TopicChange;
 import io.tidemark.wire.TopicConfigChanges;
-import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,15 +54,11 @@ final class ConsentedChanges {
             api.bytes(change.call(/* validateOnly= */ true, Optional.of(List.of()))
                     .repeatable());
         } catch (ApiRefusal e) {
-            if (!e.body().path("error_name").asText().equals(ErrorName.CONSENT_NEEDED.name())) {
+            if (!e.is(ErrorName.CONSENT_NEEDED)) {
                 throw e;
             }
-            JsonNode needs = e.body().path("needs");
-            reasons.addAll(needs.findValuesAsText("reason"));
-            needs.findValuesAsText("allow").stream()
-                    .distinct()
-                    .map(WireJson.constantsByWord(Consent.class)::get)
-                    .forEach(allowed::add);
+            e.body().needs().forEach(need -> reasons.add(need.reason()));
+            e.body().needs().stream().map(ProblemData.Need::allow).distinct().forEach(allowed::add);
         }
         needed.addAll(allowed);
         changes.add(() -> {

@@ -98,7 +98,8 @@ final class GroupSeekCommand implements Runnable {
                     time.isPresent() ? partition : Optional.empty(),
                     time.map(TextNode::valueOf),
                     Optional.empty(),
-                    targets, Optional.of(seek.dryRun),
+                    targets,
+                    Optional.of(seek.dryRun),
                     allow);
             ApiCall call = ApiCall.json("POST", GroupsCommand.path(group) + "/offsets:reset", body);
             return api.call(call.repeatable(), ConsumerGroupOffsetList.class).data();

@@ -74,7 +74,7 @@ final class KeySearches {
             for (long count = 0; ; ) {
                 Optional<Page> merged = splits.next(Long.MAX_VALUE);
                 Page page = merged.orElseGet(() -> pages.fetch(request));
-                if (!page.fields().path("lost").isEmpty()) {
+                if (!page.fields().lost().isEmpty()) {
                     throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
                 }
                 page.records().stream().map(Found::of).forEach(found);

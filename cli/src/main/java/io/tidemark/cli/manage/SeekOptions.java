@@ -51,10 +51,10 @@ final class SeekOptions {
         try {
             moves = send.apply(allowed);
         } catch (ApiRefusal e) {
-            if (!e.body().path("error_name").asText().equals(ErrorName.CONSENT_NEEDED.name())) {
+            if (!e.is(ErrorName.CONSENT_NEEDED)) {
                 throw e;
             }
-            confirmation.requireConsent(e.body().at("/needs/0/reason").asText(), "Move the " + noun + "?");
+            confirmation.requireConsent(e.body().needs().getFirst().reason(), "Move the " + noun + "?");
             moves = send.apply(SKIP);
         }
         listing.print(moves, "topic_name", "partition_id", "offset", "previous_offset", "skipped", "read_again");

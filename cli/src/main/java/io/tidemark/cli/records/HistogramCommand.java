@@ -13,13 +13,14 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitPages;
+import io.tidemark.wire.HistogramBucket;
+import io.tidemark.wire.HistogramData;
+import io.tidemark.wire.ReadProgress;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -99,27 +100,22 @@ public final class HistogramCommand implements Runnable {
         parallel.check();
         filter.check();
         conditions.check();
-        List<JsonNode> rows = new ArrayList<>();
+
         Map<String, String> query = range.parameters(times);
         ApiClient api = connection.connect();
         SearchHints hints = new SearchHints(api, range.source, query, filter, conditions);
-        JsonNode histogram = count(api, query);
-        histogram.path("data").forEach(rows::add);
-        if (newest) {
-            Collections.reverse(rows);
-        }
-        long largest = rows.stream()
-                .mapToLong(row -> row.path("at_most").asLong())
-                .max()
-                .orElse(0);
+        ReadProgress histogram = count(api, query);
+        List<HistogramBucket> counted = HistogramSum.bucketsOf(histogram);
+        List<HistogramBucket> rows = newest ? counted.reversed() : counted;
+        long largest = rows.stream().mapToLong(HistogramBucket::atMost).max().orElse(0);
         if (!listing.isTable()) {
-            listing.printTrees(rows);
+            listing.print(rows);
         } else if (largest == 0) {
             Output.of(spec).println("No records.");
         } else {
             printBars(rows, largest);
         }
-        if (histogram.has("next_page_token") && Terminal.showsErrors()) {
+        if (histogram.nextPageToken().isPresent() && Terminal.showsErrors()) {
             spec.commandLine().getErr().println("Some counts are only bounds. --exact counts to the end.");
         }
         UncomparedWarning uncompared = new UncomparedWarning(conditions);
@@ -133,7 +129,7 @@ public final class HistogramCommand implements Runnable {
         uncompared.requireParsed(UncomparedWarning.INCOMPLETE);
     }
 
-    private void printBars(List<JsonNode> rows, long largest) {
+    private void printBars(List<HistogramBucket> rows, long largest) {
         // Where the clocks change, only the offset says which time is meant.
         boolean needsOffset = rows.stream()
                         .map(this::start)
@@ -142,9 +138,7 @@ public final class HistogramCommand implements Runnable {
                         .count()
                 > 1;
         boolean needsMillis = by.map(width -> width.unit() == ChronoUnit.MILLIS)
-                .orElseGet(() -> rows.get(0).path("to").asLong()
-                                - rows.get(0).path("from").asLong()
-                        < 10_000);
+                .orElseGet(() -> rows.get(0).to() - rows.get(0).from() < 10_000);
         String moment = "uuuu-MM-dd HH:mm:ss" + (needsMillis ? ".SSS" : "") + (needsOffset ? "xxx" : "");
         listing.printTrees(
                 rows.stream()
@@ -155,8 +149,8 @@ public final class HistogramCommand implements Runnable {
                 "");
     }
 
-    private ZonedDateTime start(JsonNode bucket) {
-        return Instant.ofEpochMilli(bucket.path("from").asLong()).atZone(times.zone());
+    private ZonedDateTime start(HistogramBucket bucket) {
+        return Instant.ofEpochMilli(bucket.from()).atZone(times.zone());
     }
 
     /** A bar that begins inside its unit is not named as the whole unit. */
@@ -176,7 +170,7 @@ public final class HistogramCommand implements Runnable {
         return !conditions.parameters().isEmpty() || filter.isSearch();
     }
 
-    private JsonNode count(ApiClient api, Map<String, String> query) {
+    private ReadProgress count(ApiClient api, Map<String, String> query) {
         query.putAll(filter.parameters());
         query.putAll(
                 by.map(width -> Map.of("by", width.text(), "zone", times.zone().getId()))
@@ -190,14 +184,14 @@ public final class HistogramCommand implements Runnable {
         }
         PrintWriter err = spec.commandLine().getErr();
         KeyIndexHint.afterLongScan(api, range.source, conditions).ifPresent(err::println);
-        HistogramSum ofSplits = new HistogramSum(page.fields());
+        HistogramSum ofSplits = new HistogramSum(HistogramSum.bucketsOf(page.fields()));
         SplitPages.Route route = (next, headers) -> fetch(api.withoutRetries(), next, headers);
         try (Progress progress = new Progress(err);
                 SplitPages splits = new SplitPages(api, route, /* addsUp= */ true, parallel.requests)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             for (long ofChain = 0; !page.isLast(); ) {
                 ofChain = Math.max(ofChain, total(page.fields()));
-                long counted = ofChain + total(ofSplits.sum);
+                long counted = ofChain + total(ofSplits.sum());
                 progress.show(() -> "counting: " + counted + " records"
                         + splits.progress().map(bytes::describe).orElse(""));
                 splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
@@ -205,7 +199,7 @@ public final class HistogramCommand implements Runnable {
                 page.lastAnswers().forEach(ofSplits::add);
             }
         }
-        return page.lastAnswers().isEmpty() ? page.fields() : ofSplits.sum;
+        return page.lastAnswers().isEmpty() ? page.fields() : ofSplits.sum();
     }
 
     private Page fetchInChain(ApiClient api, ObjectNode request) {
@@ -219,21 +213,19 @@ public final class HistogramCommand implements Runnable {
         request.forEachEntry((name, value) -> query.put(name, value.asText()));
         byte[] answer =
                 api.bytes(ApiCall.get(range.source.path() + "/histogram", query).withHeaders(headers));
-        // The tree of the buckets is much larger than their text.
-        return new Page(api.parse(answer), List.of(), 4L * answer.length);
+        // Until it is parsed, the tree of the buckets is much larger than their text.
+        return new Page(api.parse(answer, HistogramData.class), List.of(), 4L * answer.length);
     }
 
-    private static long total(JsonNode histogram) {
-        return histogram
-                .path("data")
-                .valueStream()
-                .mapToLong(row -> row.path("at_least").asLong())
+    private static long total(ReadProgress histogram) {
+        return HistogramSum.bucketsOf(histogram).stream()
+                .mapToLong(HistogramBucket::atLeast)
                 .sum();
     }
 
-    private static JsonNode bar(JsonNode bucket, long largest, String label) {
-        long atLeast = bucket.path("at_least").asLong();
-        long atMost = bucket.path("at_most").asLong();
+    private static JsonNode bar(HistogramBucket bucket, long largest, String label) {
+        long atLeast = bucket.atLeast();
+        long atMost = bucket.atMost();
         int certain = (int) Math.ceil((double) BAR_WIDTH * atLeast / largest);
         int possible = (int) Math.ceil((double) BAR_WIDTH * atMost / largest);
         return JsonNodeFactory.instance

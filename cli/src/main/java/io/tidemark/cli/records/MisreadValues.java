@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.search.Comparison;
 import io.tidemark.api.search.Condition;
+import io.tidemark.wire.UncomparedData;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,16 +49,15 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
                 .add("!=")
                 .add(value);
         return newest.findInSample(condition.path(), never)
+                .flatMap(page -> page.fields().uncompared())
+                .flatMap(UncomparedData::example)
                 // An example above the field is a record that cannot be decoded, which no condition finds.
-                .filter(page -> !Condition.fullPath(condition.path())
-                        .startsWith(
-                                page.fields().at("/uncompared/example/field").asText() + "."))
-                .map(page -> page.fields().at("/uncompared/example/value"))
+                .filter(example -> !Condition.fullPath(condition.path()).startsWith(example.field() + "."))
+                .map(UncomparedData.Example::value)
                 .or(() -> texts(condition)
                         .filter(text -> text.matches("(?i)(?!.*(nan|inf))\\pL\\D{0,59}"))
-                        .findFirst()
-                        .map(TextNode::valueOf))
-                .filter(JsonNode::isTextual)
+                        .findFirst())
+                .map(TextNode::valueOf)
                 .map(example -> condition.with("!=", condition.typed())
                         + " also finds each value that it cannot compare, such as " + example + ".");
     }

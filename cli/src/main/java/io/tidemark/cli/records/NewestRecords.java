@@ -45,14 +45,9 @@ final class NewestRecords {
     RecordSample sample() {
         if (sample.isEmpty()) {
             Page page = read(query.put("limit", RECORDS).put("fields", "*"));
-            isRangeEmpty = page.records().isEmpty() && !page.fields().has("next_page_token");
-            isWholeRange = !page.fields().has("next_page_token");
-            isSmallTopic = page.fields()
-                            .path("end_offsets")
-                            .valueStream()
-                            .mapToLong(end -> end.path("offset").asLong())
-                            .sum()
-                    <= SMALL_TOPIC_OFFSETS;
+            isRangeEmpty = page.records().isEmpty() && page.nextToken().isEmpty();
+            isWholeRange = page.nextToken().isEmpty();
+isSmallTopic = page.endOffsets().values().stream().mapToLong(Long::longValue).sum() <= SMALL_TOPIC_OFFSETS;
             sample = Optional.of(
                     new RecordSample((isRangeEmpty ? read(query.remove(List.of("from", "to"))) : page).records()));
         }

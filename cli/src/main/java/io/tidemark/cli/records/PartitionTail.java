@@ -10,6 +10,7 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.wire.PartitionData;
+import io.tidemark.wire.RecordList;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -126,7 +127,7 @@ final class PartitionTail {
             while (found.size() > count) {
                 found.remove();
             }
-            offset = Math.max(offset + 1, page.fields().path("next_offset").asLong());
+            offset = Math.max(offset + 1, nextOffset(page));
         }
         return found;
     }
@@ -134,14 +135,14 @@ final class PartitionTail {
     /** Returns the records that are new since the last call. Waits for them at most this long. */
     List<ReadRecord> next(Duration wait) {
         Page page = fetch(next, Map.of("max_wait_ms", Long.toString(wait.toMillis())));
-        next = page.fields().path("next_offset").asLong();
+        next = nextOffset(page);
         return page.records();
     }
 
     /** Returns the next records, but none beyond the end. */
     List<ReadRecord> nextBeforeEnd(int maxBytes) {
         Page page = fetch(next, Map.of("max_bytes", Integer.toString(maxBytes)));
-        next = Math.min(end, page.fields().path("next_offset").asLong());
+        next = Math.min(end, nextOffset(page));
         return page.records().stream().filter(record -> record.offset() < end).toList();
     }
 
@@ -160,5 +161,12 @@ final class PartitionTail {
                             "The text of --grep or --exclude is too long for a URL. Search for a part of it, or use read without --offset.")
                     : e;
         }
+    }
+
+    private long nextOffset(Page page) {
+        if (page.fields() instanceof RecordList list) {
+            return list.nextOffset();
+        }
+        throw api.strangeAnswer();
     }
 }

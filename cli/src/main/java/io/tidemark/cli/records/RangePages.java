@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -10,6 +9,7 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitPages;
 import io.tidemark.client.split.SplitScheduler;
+import io.tidemark.wire.LostOffsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class RangePages implements AutoCloseable {
         this.nextOfChain = () -> first;
     }
 
-    /** Returns the page that was asked for, without the records and losses that were passed before. */
+    /** Returns the page that was asked for, without the records that were passed before. */
     Page take(long wanted) {
         Page page = splits.next(wanted).orElseGet(nextOfChain);
         List<ReadRecord> unseen = seen.isEmpty()
@@ -71,12 +71,18 @@ final class RangePages implements AutoCloseable {
                         .filter(record -> record.offset() >= unseenFrom(record.partition()))
                         .toList();
         hasSkipped = unseen.size() < page.records().size();
-        for (JsonNode loss : page.fields().path("lost")) {
-            long from = unseenFrom(loss.path("partition_id").asInt());
-            ((ObjectNode) loss)
-                    .put("from_offset", Math.max(loss.path("from_offset").asLong(), from));
-        }
+
         return new Page(page.fields(), unseen, page.length(), page.passed(), List.of());
+    }
+
+    /** Returns the losses of a page, without the offsets that were passed before. A range can then be empty. */
+    List<LostOffsets> unseenLosses(Page page) {
+        return page.fields().lost().stream()
+                .map(loss -> new LostOffsets(
+                        loss.partitionId(),
+                        Math.max(loss.fromOffset(), unseenFrom(loss.partitionId())),
+                        loss.toOffset()))
+                .toList();
     }
 
     private long unseenFrom(int partition) {

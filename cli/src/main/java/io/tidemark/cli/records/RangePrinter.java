@@ -1,6 +1,5 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
@@ -114,7 +113,7 @@ final class RangePrinter {
             place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             for (boolean goesOn = true; goesOn; ) {
                 Page page = pages.take(limit - count);
-                isCompacted |= isFirstQuery && page.fields().has("compacted");
+                isCompacted |= isFirstQuery && page.fields().compacted();
                 List<ReadRecord> records =
                         page.records().subList(0, (int) Math.min(page.records().size(), limit - count));
                 long read = count += records.size();
@@ -137,7 +136,8 @@ final class RangePrinter {
                     hints.ifPresent(own -> own.print(read > 0));
                 }
                 // A run that is stopped inside a page has passed its losses, so they come first.
-                reportLosses(page.fields());
+                pages.unseenLosses(page)
+                        .forEach(lost -> reportLoss(lost.partitionId(), lost.fromOffset(), lost.toOffset() - 1));
                 if (place.isPresent()) {
                     place.get().move(page, records, this::print);
                 } else {
@@ -167,15 +167,6 @@ final class RangePrinter {
                 .forEach(record -> reportGap("partition " + record.partition() + ": the record at offset "
                         + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
         return true;
-    }
-
-    private void reportLosses(JsonNode page) {
-        for (JsonNode lost : page.path("lost")) {
-            reportLoss(
-                    lost.path("partition_id").asInt(),
-                    lost.path("from_offset").asLong(),
-                    lost.path("to_offset").asLong() - 1);
-        }
     }
 
     /** Release 0.10.0 saved only offsets inside its first page. They show a trim of their own partitions, and no new topic. */

@@ -175,7 +175,7 @@ final class ReadPlace implements AutoCloseable {
     private void step(Page page, List<ReadRecord> records, boolean isWhole, Consumer<List<ReadRecord>> print) {
         printing.lock();
         try {
-            if (page.fields().has("end_offsets")) {
+            if (page.fields().endOffsets().isPresent()) {
                 place.put("held_back", !page.heldBack().isEmpty()).put("ends_early", isEndAhead());
             }
             page.token().ifPresent(token -> place.put("token", token).put("caught_up", false));

@@ -1,10 +1,10 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.search.Condition;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.client.page.UncomparedSum;
+import io.tidemark.wire.ReadProgress;
 import java.util.Locale;
 
 /** Counts the records that the API could not parse or compare, and names them on standard error. Used by one thread. */
@@ -38,10 +38,10 @@ final class UncomparedWarning {
     }
 
     /** A read that follows has no end. It warns when it has caught up, and again whenever the count has doubled. */
-    void add(JsonNode response) {
+    void add(ReadProgress response) {
         sum = sum.plus(response);
-        isComplete = !response.has("next_page_token");
-        if (response.path("caught_up").asBoolean() && sum.count() >= 2 * printed) {
+        isComplete = response.nextPageToken().isEmpty();
+        if (response.caughtUp() && sum.count() >= 2 * printed) {
             print();
         }
     }
@@ -51,12 +51,12 @@ final class UncomparedWarning {
             return;
         }
         printed = sum.count();
-        JsonNode value = sum.example().path("value");
+        String value = sum.quotedValue();
         String cause = sum.hasUnparsed()
                 ? "a value could not be parsed or compared. At least one is a text that might match, but that no"
                         + " format of --parse fits, such as " + value
                 : "a value could not be compared, such as " + value + " in "
-                        + Condition.nameOf(sum.example().path("field").asText());
+                        + Condition.nameOf(sum.example().field());
         String text = String.format(
                 Locale.ROOT,
                 "tidemark: %,d %s left out%s, because %s.",

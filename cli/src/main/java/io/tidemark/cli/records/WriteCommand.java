@@ -18,6 +18,7 @@ import io.tidemark.client.transport.LineWriter.Line;
 import io.tidemark.client.transport.Problem;
 import io.tidemark.common.Bytes;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.wire.ProblemData;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -351,14 +352,14 @@ public final class WriteCommand implements Callable<Integer> {
             return new CommandFailure((cause.problem().status() / 100 == 4 ? lead : "")
                     + cause.problem().message());
         }
-        JsonNode error = cause.problem().body();
-        String reason = error.path("reason").asText(cause.problem().message());
+        ProblemData error = cause.problem().body();
+        String reason = error.reason().orElse(cause.problem().message());
         if (cause.problem().code() == SchemaError.NO_SUBJECT.code()
                 && !format.subjects().isEmpty()) {
             return new CommandFailure(reason
                     + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
         }
-        String field = error.has("reason") ? error.path("field").asText() + ": " : "";
+        String field = error.reason().isPresent() ? error.field().orElse("") + ": " : "";
         return cause.thrown()
                 .filter(any -> format.subjects().isEmpty() || !cause.blamesARecord())
                 .orElse(new CommandFailure(place(cause.line().number()) + " was refused: " + field + reason));

@@ -9,6 +9,8 @@ import io.tidemark.cli.client.RegistryClient;
 import io.tidemark.registry.subject.RegistrySettings;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaLimits;
+import io.tidemark.wire.SchemaReferenceData;
+import io.tidemark.wire.SubjectVersionData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,7 +75,7 @@ final class RegistryImport {
     /** Returns the versions that are soft-deleted in the source. */
     private List<Version> copySubject(String subject) {
         // An earlier run may have stopped before it could end the import.
-        if (ownMode(subject).filter(IMPORT::equals).isPresent()) {
+        if (target.ownMode(subject).filter(IMPORT::equals).isPresent()) {
             opened.putIfAbsent(subject, Optional.empty());
         }
         List<Integer> all = source.versions(subject, true);
@@ -91,17 +93,14 @@ final class RegistryImport {
             return;
         }
         attempt(version.toString(), () -> {
-            JsonNode schema = source.version(version.subject(), String.valueOf(version.number()));
-            if (schema.path("id").asInt() < 1 || schema.path("version").asInt() != version.number()) {
+            JsonNode schema = source.versionAsSent(version.subject(), String.valueOf(version.number()));
+            SubjectVersionData known = source.read(schema);
+            if (known.id() < 1 || known.version() != version.number()) {
                 problems.add("Cannot copy " + version + ": the source gives no id above 0, or another version.");
                 return;
             }
-            for (JsonNode reference : schema.path("references")) {
-                copy(
-                        new Version(
-                                reference.path("subject").asText(),
-                                reference.path("version").asInt()),
-                        depth + 1);
+            for (SchemaReferenceData reference : known.references()) {
+                copy(new Version(reference.subject(), reference.version()), depth + 1);
             }
             if (!wasPresent(version)) {
                 open(version.subject());
@@ -160,7 +159,7 @@ final class RegistryImport {
 
     private void open(String subject) {
         if (!opened.containsKey(subject)) {
-            Optional<String> before = ownMode(subject).filter(mode -> !mode.equals(IMPORT));
+            Optional<String> before = target.ownMode(subject).filter(mode -> !mode.equals(IMPORT));
             target.setMode(Optional.of(subject), IMPORT);
             opened.put(subject, before);
         }
@@ -171,11 +170,6 @@ final class RegistryImport {
                 mode -> target.setMode(Optional.of(subject), mode),
                 () -> target.deleteUnlessDone(
                         RegistryClient.settingPath("mode", Optional.of(subject)), SchemaError.NO_OWN_MODE));
-    }
-
-    private Optional<String> ownMode(String subject) {
-        return target.find(RegistryClient.settingPath("mode", Optional.of(subject)))
-                .map(answer -> answer.path("mode").asText());
     }
 
     /** Notes a refusal that concerns only this step. A missing login or right ends the import. */

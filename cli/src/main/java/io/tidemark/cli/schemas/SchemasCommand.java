@@ -1,6 +1,5 @@
 package io.tidemark.cli.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
@@ -14,6 +13,12 @@ import io.tidemark.registry.subject.RegistrySettings.Policy;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.wire.CompatibilityData;
+import io.tidemark.wire.RegistryConfig;
+import io.tidemark.wire.RegistryConfigChange;
+import io.tidemark.wire.RegistryMode;
+import io.tidemark.wire.SubjectVersionData;
+import io.tidemark.wire.WireJson;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,20 +73,19 @@ public final class SchemasCommand implements Runnable {
                             description = "show only this version: a number or latest")
                     Optional<String> version) {
         RegistryClient registry = connection.connectToRegistry();
-        JsonNode shown = registry.version(subject, version.orElse("latest"));
-        List<JsonNode> rows = version.isPresent()
+        SubjectVersionData shown = registry.version(subject, version.orElse("latest"));
+        List<SubjectVersionData> rows = version.isPresent()
                 ? List.of(shown)
                 : registry.versions(subject, false).stream()
                         .map(number -> registry.version(subject, number.toString()))
                         .toList();
         if (!listing.isTable()) {
-            listing.printTrees(rows);
+            listing.print(rows);
             return;
         }
         listing.printTrees(
                 rows.stream()
-                        .map(row -> row.<ObjectNode>deepCopy()
-                                .put("type", row.path("schemaType").asText()))
+                        .map(row -> WireJson.tree(row).put("type", row.schemaType()))
                         .toList(),
                 "version",
                 "id",
@@ -90,18 +94,16 @@ public final class SchemasCommand implements Runnable {
         listing.note("");
         printSettings(registry, Optional.of(subject));
         listing.note("");
-        listing.note(
-                "Version " + shown.path("version") + (shown.path("deleted").asBoolean() ? ", soft-deleted:" : ":"));
+        listing.note("Version " + shown.version() + (shown.deleted() ? ", soft-deleted:" : ":"));
         readable(shown).replace("\t", "    ").lines().forEach(listing::note);
-        shown.path("references")
-                .forEach(reference ->
-                        listing.note(reference.path("name").asText() + " is version " + reference.path("version")
-                                + " of " + reference.path("subject").asText() + "."));
+        shown.references()
+                .forEach(reference -> listing.note(
+                        reference.name() + " is version " + reference.version() + " of " + reference.subject() + "."));
     }
 
-    private static String readable(JsonNode version) {
-        String text = version.path("schema").asText();
-        return version.path("schemaType").asText().equals(SchemaType.PROTOBUF.name())
+    private static String readable(SubjectVersionData version) {
+        String text = version.schema();
+        return version.schemaType().equals(SchemaType.PROTOBUF.name())
                 ? text
                 : JsonText.read(text).toPrettyString();
     }
@@ -109,7 +111,7 @@ public final class SchemasCommand implements Runnable {
     @Command(description = "add a schema as the next version of a subject, unless the subject has it")
     void register(@Mixin SchemaFile schema) {
         ObjectNode body = schema.toJson();
-        listing.printTrees(
+        listing.print(
                 List.of(connection.connectToRegistry().register(schema.subject, body)), "subject", "version", "id");
     }
 
@@ -118,9 +120,9 @@ public final class SchemasCommand implements Runnable {
         String path = "/compatibility" + RegistryClient.subjectPath(schema.subject) + "/versions?verbose=true";
         ApiCall call = ApiCall.json("POST", path, schema.toJson()).repeatable();
         RegistryClient registry = connection.connectToRegistry();
-        JsonNode answer = registry.json(call);
-        if (!answer.path("is_compatible").asBoolean()) {
-            answer.path("messages").forEach(message -> listing.say(message.asText()));
+        CompatibilityData result = registry.call(call, CompatibilityData.class);
+        if (!result.isCompatible()) {
+            result.messages().orElse(List.of()).forEach(listing::say);
             throw new CommandFailure(schema.file + " is incompatible with " + schema.subject + ".");
         }
         listing.say(
@@ -158,10 +160,9 @@ public final class SchemasCommand implements Runnable {
         }
         // A read-only mode forbids a change of the config. So it is left first, and entered last.
         mode.filter(value -> !value.isReadOnly()).ifPresent(value -> registry.setMode(subject, value.name()));
-        ObjectNode config = object();
-        level.ifPresent(value -> config.put("compatibility", value.name()));
-        policy.ifPresent(value -> config.put("compatibilityPolicy", value.name()));
-        if (!config.isEmpty()) {
+        if (level.isPresent() || policy.isPresent()) {
+            RegistryConfigChange config =
+                    new RegistryConfigChange(level.map(Enum::name), policy.map(Enum::name), Optional.empty());
             registry.json(ApiCall.json("PUT", RegistryClient.settingPath("config", subject), config)
                     .repeatable());
         }
@@ -170,14 +171,14 @@ public final class SchemasCommand implements Runnable {
     }
 
     private void printSettings(RegistryClient registry, Optional<String> subject) {
-        JsonNode config =
-                registry.json(ApiCall.get(RegistryClient.settingPath("config", subject) + "?defaultToGlobal=true"));
-        JsonNode mode =
-                registry.json(ApiCall.get(RegistryClient.settingPath("mode", subject) + "?defaultToGlobal=true"));
-        ObjectNode row = object().put(
-                        "compatibility", config.path("compatibilityLevel").asText())
-                .put("policy", config.path("compatibilityPolicy").asText(Policy.STRICT.name()))
-                .put("mode", mode.path("mode").asText());
+        RegistryConfig config = registry.call(
+                ApiCall.get(RegistryClient.settingPath("config", subject) + "?defaultToGlobal=true"),
+                RegistryConfig.class);
+        RegistryMode mode = registry.call(
+                ApiCall.get(RegistryClient.settingPath("mode", subject) + "?defaultToGlobal=true"), RegistryMode.class);
+        ObjectNode row = object().put("compatibility", config.compatibilityLevel())
+                .put("policy", config.compatibilityPolicy().orElse(Policy.STRICT.name()))
+                .put("mode", mode.mode());
         listing.printTrees(List.of(row), "compatibility", "policy", "mode");
     }
 
@@ -196,7 +197,7 @@ public final class SchemasCommand implements Runnable {
         RegistryClient registry = connection.connectToRegistry();
         // After the first step, "latest" would mean another version.
         Optional<String> number = version.map(
-                given -> registry.version(subject, given).path("version").asText());
+                given -> String.valueOf(registry.version(subject, given).version()));
         String path = RegistryClient.subjectPath(subject)
                 + number.map(given -> "/versions/" + given).orElse("");
         String what = number.map(given -> "version " + given + " of ").orElse("") + subject;

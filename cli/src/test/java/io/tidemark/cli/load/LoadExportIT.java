@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
@@ -17,6 +16,7 @@ import io.tidemark.cli.input.InputSummary;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.testing.TidemarkServer;
+import io.tidemark.wire.Registration;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -128,8 +128,7 @@ final class LoadExportIT {
 
     @Test
     void headerThatNamesTheOldSchemaIsCheckedAndDroppedWhenTheValueIsEncodedAnew() {
-        UUID guid = UUID.fromString(
-                register(source, "payments", PAYMENT).path("guid").asText());
+        UUID guid = UUID.fromString(register(source, "payments", PAYMENT).guid());
         byte[] tag = ByteBuffer.allocate(17)
                 .put((byte) 1)
                 .putLong(guid.getMostSignificantBits())
@@ -622,7 +621,7 @@ final class LoadExportIT {
                 .utf8();
     }
 
-    private static JsonNode register(LoadRig rig, String subject, String schema) {
+    private static Registration register(LoadRig rig, String subject, String schema) {
         return rig.api()
                 .registry()
                 .register(subject, JsonNodeFactory.instance.objectNode().put("schema", schema.replace('\'', '"')));

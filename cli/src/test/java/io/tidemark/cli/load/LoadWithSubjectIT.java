@@ -164,8 +164,7 @@ final class LoadWithSubjectIT {
         return rig.api()
                 .registry()
                 .register(subject, body.set("references", references))
-                .path("id")
-                .asInt();
+                .id();
     }
 
     private static String lines(int from, int to) {

@@ -125,7 +125,9 @@ final class DeliveryCommandsIT {
     void createNamesTheRetentionThatTheTopicHasGot() throws IOException {
         assertThat(run("topics create lasting").out()).endsWith("Its retention is forever.\n");
         try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
-            older.rewrite(text -> text.replace("\"topic_name\":", "\"configs\":[{\"name\":\"retention.ms\",\"value\":\"604800000\"}],\"topic_name\":"));
+            older.rewrite(text -> text.replace(
+                    "\"topic_name\":",
+                    "\"configs\":[{\"name\":\"retention.ms\",\"value\":\"604800000\"}],\"topic_name\":"));
             assertThat(result("topics create weekly", older.url()).out()).endsWith("Its retention is 7 days.\n");
 
             older.refuse(403, request -> request.contains("/configs/"));

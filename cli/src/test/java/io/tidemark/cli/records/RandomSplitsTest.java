@@ -2,7 +2,6 @@ package io.tidemark.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.records.ShuffledSplits.Outcome;
@@ -20,6 +19,7 @@ import io.tidemark.store.ObjectRange;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicPartition;
+import io.tidemark.wire.HistogramBucket;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -307,7 +307,7 @@ class RandomSplitsTest {
                             : "&buckets=" + (1 + trial.random.nextInt(30)));
             List<Row> rows = trial.scan();
             Page plan = trial.api.send(target + "&split_bytes=1&limit=1");
-            if (!plan.fields().has("next_page_token")) {
+            if (plan.nextToken().isEmpty()) {
                 return;
             }
             int[] merges = {1};
@@ -319,27 +319,23 @@ class RandomSplitsTest {
 
             Outcome merged = trial.api.inSplits(target, Kind.HISTOGRAM, plan, Long.MAX_VALUE);
 
-            plan.fields()
-                    .findValuesAsText("page_token")
+            plan.fields().splits().stream()
+                    .flatMap(split -> split.pageToken().stream())
                     .forEach(token -> merged.last.add(
                             trial.api.send(target + "&page_token=" + token).fields()));
             assertThat(merged.error).isEmpty();
-            assertThat(plan.fields().path("data")).isNotEmpty().allSatisfy(bucket -> {
+            assertThat(HistogramSum.bucketsOf(plan.fields())).isNotEmpty().allSatisfy(bucket -> {
                 long count = rows.stream()
-                        .filter(row -> row.timestampMs() >= bucket.path("from").asLong()
-                                && row.timestampMs() < bucket.path("to").asLong())
+                        .filter(row -> row.timestampMs() >= bucket.from() && row.timestampMs() < bucket.to())
                         .count();
-                List<JsonNode> parts = merged.last.stream()
-                        .flatMap(answer -> answer.path("data").valueStream())
-                        .filter(part -> part.path("from").equals(bucket.path("from"))
-                                && part.path("to").equals(bucket.path("to")))
+                List<HistogramBucket> parts = merged.last.stream()
+                        .flatMap(answer -> HistogramSum.bucketsOf(answer).stream())
+                        .filter(part -> part.from() == bucket.from() && part.to() == bucket.to())
                         .toList();
-                for (String bound : List.of("at_least", "at_most")) {
-                    assertThat(parts.stream()
-                                    .mapToLong(part -> part.path(bound).asLong())
-                                    .sum())
-                            .isEqualTo(count);
-                }
+                assertThat(parts.stream().mapToLong(HistogramBucket::atLeast).sum())
+                        .isEqualTo(count);
+                assertThat(parts.stream().mapToLong(HistogramBucket::atMost).sum())
+                        .isEqualTo(count);
             });
         });
     }
@@ -370,9 +366,9 @@ class RandomSplitsTest {
 
     private static boolean isLost(Row row, Outcome outcome) {
         return outcome.lost.stream()
-                .anyMatch(loss -> loss.path("partition_id").asInt() == row.partition()
-                        && loss.path("from_offset").asLong() <= row.offset()
-                        && row.offset() < loss.path("to_offset").asLong());
+                .anyMatch(loss -> loss.partitionId() == row.partition()
+                        && loss.fromOffset() <= row.offset()
+                        && row.offset() < loss.toOffset());
     }
 
     private static List<Row> rows(Outcome outcome) {

@@ -16,11 +16,16 @@ import io.tidemark.api.route.RouteTable;
 import io.tidemark.cli.client.TopicPages;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.client.page.UncomparedSum;
 import io.tidemark.client.split.SplitRead;
 import io.tidemark.client.split.SplitScheduler;
 import io.tidemark.client.split.SplitScheduler.Call;
 import io.tidemark.client.split.SplitScheduler.Trouble;
 import io.tidemark.common.Bytes;
+import io.tidemark.wire.HistogramData;
+import io.tidemark.wire.LostOffsets;
+import io.tidemark.wire.ReadProgress;
+import io.tidemark.wire.WireJson;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,17 +53,17 @@ final class ShuffledSplits {
     /** What a caller sees of a read. {@code last} is the last answer of a chain, and the last answers of all splits. */
     static final class Outcome {
         final List<ReadRecord> records = new ArrayList<>();
-        final List<JsonNode> lost = new ArrayList<>();
-        final List<JsonNode> last = new ArrayList<>();
+        final List<LostOffsets> lost = new ArrayList<>();
+        final List<ReadProgress> last = new ArrayList<>();
         long uncompared;
         String error = "";
         String token = "";
 
-        private void add(JsonNode fields, List<ReadRecord> more) {
+        private void add(ReadProgress fields, List<ReadRecord> more) {
             records.addAll(more);
-            fields.path("lost").forEach(lost::add);
-            uncompared += fields.at("/uncompared/count").asLong();
-            token = fields.path("next_page_token").asText();
+            lost.addAll(fields.lost());
+            uncompared += UncomparedSum.of(fields).count();
+            token = fields.nextPageToken().orElse("");
         }
     }
 
@@ -97,7 +102,8 @@ final class ShuffledSplits {
             throw new Refusal(StrictJsonMapper.read(reply.body().utf8()));
         }
         if (target.startsWith("histogram")) {
-            return new Page(StrictJsonMapper.read(reply.body().utf8()), List.of(), body.length);
+            JsonNode json = StrictJsonMapper.read(reply.body().utf8());
+            return new Page(WireJson.read(json, HistogramData.class).orElseThrow(), List.of(), body.length);
         }
         return TopicPages.parse(body);
     }
@@ -107,7 +113,7 @@ final class ShuffledSplits {
         try {
             return send(target + "&limit=3");
         } catch (Refusal e) {
-            return new Page(StrictJsonMapper.object(), List.of(), 0);
+            return new Page(new ReadProgress() {}, List.of(), 0);
         }
     }
 
@@ -116,7 +122,7 @@ final class ShuffledSplits {
         try {
             for (Page page = first; ; ) {
                 outcome.add(page.fields(), page.records());
-                if (outcome.token.isEmpty() || page.fields().has("caught_up") || outcome.records.size() == limit) {
+                if (outcome.token.isEmpty() || page.isCaughtUp() || outcome.records.size() == limit) {
                     return outcome;
                 }
                 page = send(target + "&page_token=" + outcome.token + "&limit="
@@ -131,7 +137,7 @@ final class ShuffledSplits {
     Outcome inSplits(String target, SplitRead.Kind kind, Page first, long limit) {
         Outcome outcome = new Outcome();
         outcome.add(first.fields(), first.records());
-        if (!first.fields().has("max_parallel") || outcome.records.size() == limit) {
+        if (first.fields().maxParallel().isEmpty() || outcome.records.size() == limit) {
             return chain(target, first, limit);
         }
         SplitRead read = new SplitRead(

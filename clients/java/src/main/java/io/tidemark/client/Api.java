@@ -16,6 +16,7 @@ import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Request;
 import io.tidemark.wire.ClusterData;
 import io.tidemark.wire.ClusterList;
+import io.tidemark.wire.ProblemData;
 import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -162,7 +163,7 @@ final class Api implements Cluster {
                 failure instanceof IllegalStateException ? "The client is closed: " : "The request has failed: ";
         return failure instanceof TidemarkException own
                 ? own.problem()
-                : new Problem(prefix + failure.getMessage(), 0, Json.object(), false, true);
+                : new Problem(prefix + failure.getMessage(), 0, ProblemData.NONE, false, true);
     }
 
     @Override
@@ -179,7 +180,7 @@ final class Api implements Cluster {
     private byte[] send(Request request, Duration time, Predicate<Answer> isResult) {
         Outcome outcome = retrier.send(request, time);
         Answer answer = outcome.answer()
-                .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, Json.object(), outcome));
+                .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, ProblemData.NONE, outcome));
         if (isResult.test(answer)) {
             return answer.body();
         }
@@ -193,17 +194,12 @@ final class Api implements Cluster {
         }
         String message =
                 explain(request.method() + " " + request.uri().toString().substring(root.length()), answer, error);
-        throw failure(message, answer.status(), error, outcome);
+        throw failure(message, answer.status(), ProblemData.in(error), outcome);
     }
 
-    private static TidemarkException failure(String message, int status, JsonNode body, Outcome outcome) {
+    private static TidemarkException failure(String message, int status, ProblemData body, Outcome outcome) {
         return new TidemarkException(
-                message,
-                status,
-                body.path("kafka_error").asText(),
-                outcome.isTemporary(),
-                outcome.mayHaveApplied(),
-                body);
+                message, status, body.kafkaError().orElse(""), outcome.isTemporary(), outcome.mayHaveApplied(), body);
     }
 
     private String explain(Exception problem) {
@@ -230,7 +226,7 @@ final class Api implements Cluster {
 
     private String explain(String call, Answer answer, JsonNode error) {
         int status = answer.status();
-        boolean isOwn = error.has("error_code");
+        boolean isOwn = ProblemData.in(error).errorCode() != 0;
         String message = error.path("message").asText(error.path("Message").asText());
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {

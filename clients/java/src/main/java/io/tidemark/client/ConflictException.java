@@ -12,8 +12,8 @@ public final class ConflictException extends WriteException {
 
     ConflictException(Problem cause, Map<Long, String> refused, Map<Long, NewRecord> records) {
         super(cause, records.size(), refused, records, "");
-        this.partition = cause.body().path("partition_id").asInt();
-        this.offset = cause.body().path("offset").asLong();
+        this.partition = cause.body().partitionId().orElse(0);
+        this.offset = cause.body().offset().orElse(0L);
     }
 
     /** Returns the partition of that record. */

@@ -170,7 +170,7 @@ record Cursor(
 
     /** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */
     Cursor withEndsOf(Page page) {
-        Optional<String> id = Optional.ofNullable(page.fields().path("topic_id").textValue());
+        Optional<String> id = page.fields().topicId();
         if (topicId.isPresent() && id.isPresent() && !id.equals(topicId)) {
             throw new TidemarkException(
                     "The topic was deleted and created again. Leave out the cursor to start again.");

@@ -1,10 +1,10 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.page.UncomparedSum;
+import io.tidemark.wire.LostOffsets;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Reads a time range page by page, or follows a topic. Other threads may only close it, or ask for its position. */
 final class Reader implements Iterator<TopicRecord> {
-    private static final long PAUSE_MS = 1000;
+    private static final int PAUSE_MS = 1000;
 
     private final Pages pages;
     private final Form form;
@@ -150,7 +150,7 @@ final class Reader implements Iterator<TopicRecord> {
             }
             if (start.isCaughtUp() && follows) {
                 pages.pause(Duration.ofMillis(
-                        page.get().page().fields().path("retry_after_ms").asLong(PAUSE_MS)));
+                        page.get().page().fields().retryAfterMs().orElse(PAUSE_MS)));
             }
         }
         knowsTheEnd |= start.isCaughtUp();
@@ -166,15 +166,15 @@ final class Reader implements Iterator<TopicRecord> {
 
     /** The cursor moves into a page only when the program knows what was lost before it. */
     private void begin(Cursor start, Page fetched) {
-        for (JsonNode lost : fetched.fields().path("lost")) {
-            int partition = lost.path("partition_id").asInt();
-            long from = Math.max(lost.path("from_offset").asLong(), start.unseenFrom(partition));
-            long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
+        for (LostOffsets lost : fetched.fields().lost()) {
+            int partition = lost.partitionId();
+            long from = Math.max(lost.fromOffset(), start.unseenFrom(partition));
+            long to = Math.min(lost.toOffset(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
         uncompared.addAndGet(UncomparedSum.of(fetched.fields()).count());
-        Warnings.ifUncompared(start, fetched.fields().path("uncompared"));
-        if (fetched.fields().has("end_offsets")) {
+        Warnings.ifUncompared(start, UncomparedSum.of(fetched.fields()));
+        if (fetched.fields().endOffsets().isPresent()) {
             heldBack = fetched.heldBack();
         }
         witness.see(fetched);

@@ -3,6 +3,7 @@ package io.tidemark.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Page;
+import io.tidemark.wire.SplitData;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +59,7 @@ public final class Splits extends AbstractList<String> {
         // Only a page tells of the key index without a further right. With the index, splits cost more than the chain.
         if (request.has("key") || request.has("exact_key")) {
             Page page = fetch(pages, request);
-            if (!page.fields().has("max_parallel")) {
+            if (page.fields().maxParallel().isEmpty()) {
                 return new Splits(read, Stream.of(Optional.empty()), 1, page.heldBack());
             }
         }
@@ -67,23 +68,20 @@ public final class Splits extends AbstractList<String> {
 
     /** @param first has one split, and estimates the size of the rest */
     private static Splits ofPlans(Pages pages, Cursor read, Page first) {
-        int maxParallel = first.fields().path("max_parallel").asInt(1);
-        List<JsonNode> entries = new ArrayList<>();
-        first.fields().path("splits").forEach(entries::add);
-        long total =
-                entries.stream().mapToLong(each -> each.path("bytes").asLong()).sum();
+        int maxParallel = first.fields().maxParallel().orElse(1);
+        List<SplitData> entries = new ArrayList<>(first.fields().splits());
+        long total = entries.stream().mapToLong(SplitData::bytes).sum();
         long share = total / (maxParallel * SPLITS_FOR_EACH_READER);
         ObjectNode request =
                 read.query().deepCopy().put("split_bytes", Math.min(Math.max(share, SMALLEST_BYTES), LARGEST_BYTES));
         for (Page plan = first; plan.nextToken().isPresent(); ) {
             plan = fetch(pages, request.put("page_token", plan.nextToken().orElseThrow()));
-            plan.fields().path("splits").forEach(entries::add);
+            entries.addAll(plan.fields().splits());
         }
         Stream<Optional<String>> tokens = entries.stream()
-                .filter(each -> each.has("page_token"))
-                .sorted(Comparator.comparingInt(
-                        each -> each.path("partition_id").asInt()))
-                .map(each -> Optional.of(each.path("page_token").asText()));
+                .sorted(Comparator.comparingInt(SplitData::partitionId))
+                .map(SplitData::pageToken)
+                .filter(Optional::isPresent);
         return new Splits(read, tokens, maxParallel, first.heldBack());
     }
 

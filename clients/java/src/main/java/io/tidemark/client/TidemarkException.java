@@ -1,7 +1,7 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.transport.Problem;
+import io.tidemark.wire.ProblemData;
 import java.util.Optional;
 
 /** A call has failed. The message says why, and what to do. */
@@ -12,18 +12,23 @@ public class TidemarkException extends RuntimeException {
     private final String kafkaError;
     private final boolean isTemporary;
     private final boolean mayHaveApplied;
-    private final transient JsonNode body;
+    private final transient ProblemData body;
 
     TidemarkException(String message) {
         this(message, 0, "", false, false);
     }
 
     TidemarkException(String message, int status, String kafkaError, boolean isTemporary, boolean mayHaveApplied) {
-        this(message, status, kafkaError, isTemporary, mayHaveApplied, Json.object());
+        this(message, status, kafkaError, isTemporary, mayHaveApplied, ProblemData.NONE);
     }
 
     TidemarkException(
-            String message, int status, String kafkaError, boolean isTemporary, boolean mayHaveApplied, JsonNode body) {
+            String message,
+            int status,
+            String kafkaError,
+            boolean isTemporary,
+            boolean mayHaveApplied,
+            ProblemData body) {
         super(message);
         this.body = body;
         this.status = status;

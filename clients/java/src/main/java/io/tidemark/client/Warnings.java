@@ -1,6 +1,6 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.client.page.UncomparedSum;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,27 +24,26 @@ final class Warnings {
                         + " Without share.isolation.level=read_committed, it also gets aborted records.");
     }
 
-    static void ifUncompared(Cursor start, JsonNode uncompared) {
-        if (uncompared.isMissingNode()) {
+    static void ifUncompared(Cursor start, UncomparedSum uncompared) {
+        if (uncompared.count() == 0) {
             return;
         }
-        JsonNode example = uncompared.path("example");
-        if (example.path("expected").asText().equals("fields")) {
+        if (uncompared.hasUnparsed()) {
             String search = "In " + start.topic() + ", the read leaves out records that might match,"
                     + " but could not be parsed or compared";
             once(
                     search,
-                    search + ": " + uncompared.path("count") + " so far, such as " + example.path("value")
+                    search + ": " + uncompared.count() + " so far, such as " + uncompared.quotedValue()
                             + ". Give their format with parse.");
             return;
         }
         String mark = start.query().path("decimal_mark").asText("");
         String search = "In " + start.topic() + ", the filters on "
-                + example.path("field").asText() + (mark.isEmpty() ? "" : " with a decimal " + mark);
+                + uncompared.example().field() + (mark.isEmpty() ? "" : " with a decimal " + mark);
         once(
                 search,
-                search + " leave out records whose value could not be compared: " + uncompared.path("count")
-                        + " so far, such as " + example.path("value") + ".");
+                search + " leave out records whose value could not be compared: " + uncompared.count()
+                        + " so far, such as " + uncompared.quotedValue() + ".");
     }
 
     static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {

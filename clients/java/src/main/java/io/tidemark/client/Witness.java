@@ -1,11 +1,12 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Condition.Target;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
+import io.tidemark.wire.EndOffset;
+import io.tidemark.wire.WireJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
@@ -29,7 +30,8 @@ final class Witness implements Condition.Basis {
     private final boolean hasKey;
     private final Set<Integer> partitions;
     private final Set<Optional<String>> keys = new HashSet<>();
-    private JsonNode pageWithEnds = Json.object();
+    private List<EndOffset> ends = List.of();
+    private Optional<String> topicId = Optional.empty();
 
     Witness(Cursor start, boolean isSplit) {
         this.isSplit = isSplit;
@@ -39,8 +41,9 @@ final class Witness implements Condition.Basis {
     }
 
     void see(Page page) {
-        if (page.fields().has("end_offsets")) {
-            pageWithEnds = page.fields();
+        if (page.fields().endOffsets().isPresent()) {
+            ends = page.fields().endOffsets().get();
+            topicId = page.fields().topicId();
             firstLoop.updateAndGet(first -> first.or(() -> Optional.of(this)));
         }
         for (ReadRecord record : hasKey ? page.records() : List.<ReadRecord>of()) {
@@ -52,32 +55,28 @@ final class Witness implements Condition.Basis {
     @Override
     public Condition conditionFor(Target target) {
         requireWholeRead(target);
-        List<JsonNode> ends = pageWithEnds.path("end_offsets").valueStream().toList();
+
         List<Integer> found = hasKey
                 ? List.copyOf(partitions)
-                : ends.stream().map(Witness::partitionOf).toList();
+                : ends.stream().map(EndOffset::partitionId).toList();
         String cure = hasKey ? "All writers of a key must choose the same" : "Give it a key or a partition";
         require(found.size() <= 1, "has several partitions, and a condition covers one. " + cure);
         Optional<Integer> partition = target.partition(found.stream().findFirst());
         ObjectNode fields = Json.object().put("scope", hasKey ? "key" : "partition");
         Witness first = firstLoop.get().orElse(this);
-        ArrayNode offsets = fields.put(
-                        "topic_id", first.pageWithEnds.path("topic_id").textValue())
-                .putArray("end_offsets");
+        ArrayNode offsets = fields.put("topic_id", first.topicId.orElse(null)).putArray("end_offsets");
         ends.stream()
-                .map(Witness::partitionOf)
+                .map(EndOffset::partitionId)
                 .filter(each -> partition.map(each::equals).orElse(true))
-                .forEach(each -> offsets.addObject().put("partition_id", each).put("offset", first.endOf(each)));
+                .forEach(each -> offsets.add(WireJson.tree(new EndOffset(each, first.endOf(each)))));
         return new Condition(fields, partition);
     }
 
     /** Returns 0 for a partition that was added after this loop. */
     private long endOf(int partition) {
-        return pageWithEnds
-                .path("end_offsets")
-                .valueStream()
-                .filter(end -> partitionOf(end) == partition)
-                .mapToLong(end -> end.path("offset").asLong())
+        return ends.stream()
+                .filter(end -> end.partitionId() == partition)
+                .mapToLong(EndOffset::offset)
                 .findFirst()
                 .orElse(0);
     }
@@ -112,10 +111,6 @@ final class Witness implements Condition.Basis {
                     target.keys().containsAll(keys),
                     "has found the key with other bytes, such as quotes or a schema. A condition would miss those records");
         }
-    }
-
-    private static Integer partitionOf(JsonNode end) {
-        return end.path("partition_id").asInt();
     }
 
     private static void require(boolean holds, String flaw) {

@@ -6,6 +6,7 @@ import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.LineWriter;
 import io.tidemark.client.transport.Problem;
+import io.tidemark.wire.ProblemData;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -242,7 +243,7 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
             isKeyReused = hasKeyOtherRecords = true;
             isOtherRecord = report.findValue("schema_id") == null;
             return Optional.of(
-                    new Problem(isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409, Json.object(), false, false));
+                    new Problem(isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409, ProblemData.NONE, false, false));
         }
         String name = report.path("error_name").asText();
         boolean isOtherNumber = name.equals("IDEMPOTENCY_KEY_REUSED");

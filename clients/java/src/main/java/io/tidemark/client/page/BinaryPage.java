@@ -2,6 +2,8 @@ package io.tidemark.client.page;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.wire.RecordPage;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -49,7 +51,9 @@ public final class BinaryPage {
 
     private Optional<Page> page(boolean needsDecoded) {
         try {
-            Page page = new Page(Page.JSON.readTree(text(rest.getInt())), new ArrayList<>(), rest.capacity());
+            RecordPage fields = WireJson.read(Page.JSON.readTree(text(rest.getInt())), RecordPage.class)
+                    .orElseThrow(IllegalArgumentException::new);
+            Page page = new Page(fields, new ArrayList<>(), rest.capacity());
             while (rest.hasRemaining()) {
                 page.records().add(record());
             }

@@ -7,12 +7,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.wire.EndOffset;
+import io.tidemark.wire.HeldBackOffsets;
+import io.tidemark.wire.ReadProgress;
+import io.tidemark.wire.RecordList;
+import io.tidemark.wire.RecordPage;
+import io.tidemark.wire.WireJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -24,23 +30,30 @@ import java.util.stream.Collectors;
  * @param lastAnswers only from splits: the last answer of each that has ended, and the last plan. A histogram is their sum.
  */
 public record Page(
-        JsonNode fields, List<ReadRecord> records, long length, Map<Integer, Long> passed, List<JsonNode> lastAnswers) {
+        ReadProgress fields,
+        List<ReadRecord> records,
+        long length,
+        Map<Integer, Long> passed,
+        List<ReadProgress> lastAnswers) {
     /** Keeps all digits of a number. */
     public static final ObjectMapper JSON = new ObjectMapper()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    private static final Set<String> KINDS = Set.of("KafkaRecordPage", "KafkaRecordList");
-
     /** What the API counts for a record beyond its JSON. Its objects need about as much. */
     private static final int RECORD_BYTES = 160;
 
-    public Page(JsonNode fields, List<ReadRecord> records, long length) {
+    public Page(ReadProgress fields, List<ReadRecord> records, long length) {
         this(fields, records, length, Map.of(), List.of());
     }
 
     /** Returns empty if the answer is something else. */
     public static Optional<Page> parse(byte[] answer) {
+        return parse(answer, _ -> {});
+    }
+
+    /** @param rows gets the rows of a page of stats, which the page itself does not keep */
+    public static Optional<Page> parse(byte[] answer, Consumer<JsonNode> rows) {
         ObjectNode fields = JSON.createObjectNode();
         List<ReadRecord> records = new ArrayList<>();
         try (JsonParser json = JSON.createParser(answer)) {
@@ -57,38 +70,38 @@ public record Page(
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
-        return Optional.of(new Page(fields, records, answer.length))
-                .filter(page -> KINDS.contains(fields.path("kind").asText()));
+        fields.path("rows").forEach(rows);
+        fields.remove("rows");
+        Optional<? extends ReadProgress> progress = switch (fields.path("kind").asText()) {
+            case "KafkaRecordPage" -> WireJson.read(fields, RecordPage.class);
+            case "KafkaRecordList" -> WireJson.read(fields, RecordList.class);
+            default -> Optional.empty();
+        };
+        return progress.map(read -> new Page(read, records, answer.length));
     }
 
     public Optional<String> token() {
-        return Optional.ofNullable(fields.path("page_token").textValue());
+        return fields.pageToken();
     }
 
     public Optional<String> nextToken() {
-        return Optional.ofNullable(fields.path("next_page_token").textValue());
+        return fields.nextPageToken();
     }
 
     /** Returns the end of each partition, if this page has fixed the ends. */
     public Map<Integer, Long> endOffsets() {
-        return fields.path("end_offsets")
-                .valueStream()
-                .collect(Collectors.toMap(
-                        end -> end.path("partition_id").asInt(),
-                        end -> end.path("offset").asLong()));
+        return fields.endOffsets().orElse(List.of()).stream()
+                .collect(Collectors.toMap(EndOffset::partitionId, EndOffset::offset));
     }
 
     public Map<Integer, Long> heldBack() {
-        return fields.path("held_back")
-                .valueStream()
-                .filter(held -> held.path("may_be_in_range").asBoolean())
-                .collect(Collectors.toUnmodifiableMap(
-                        held -> held.path("partition_id").asInt(),
-                        held -> held.path("offsets").asLong()));
+        return fields.heldBack().stream()
+                .filter(HeldBackOffsets::mayBeInRange)
+                .collect(Collectors.toUnmodifiableMap(HeldBackOffsets::partitionId, HeldBackOffsets::offsets));
     }
 
     public boolean isCaughtUp() {
-        return fields.path("caught_up").asBoolean();
+        return fields.caughtUp();
     }
 
     /** Returns whether the range has ended. A read that follows goes on with the token of this page. */

@@ -1,22 +1,25 @@
 package io.tidemark.client.page;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.wire.ReadProgress;
+import io.tidemark.wire.UncomparedData;
+import java.util.Optional;
 
 /**
  * The sum of the field {@code uncompared} of several responses.
  *
  * @param example the first text that could not be parsed, or else the first value that could not be compared
  */
-public record UncomparedSum(long count, JsonNode example) {
-    public static final UncomparedSum NONE = new UncomparedSum(0, MissingNode.getInstance());
+public record UncomparedSum(long count, UncomparedData.Example example) {
+    public static final UncomparedSum NONE = new UncomparedSum(0, new UncomparedData.Example("", "", ""));
 
-    public static UncomparedSum of(JsonNode response) {
-        return new UncomparedSum(response.at("/uncompared/count").asLong(), response.at("/uncompared/example"));
+    public static UncomparedSum of(ReadProgress response) {
+        return response.uncompared()
+                .map(found -> new UncomparedSum(found.count(), found.example().orElse(NONE.example)))
+                .orElse(NONE);
     }
 
-    public UncomparedSum plus(JsonNode response) {
+    public UncomparedSum plus(ReadProgress response) {
         return plus(of(response));
     }
 
@@ -27,13 +30,16 @@ public record UncomparedSum(long count, JsonNode example) {
 
     /** Returns whether no format has fitted a text that may have a field of the query. */
     public boolean hasUnparsed() {
-        return example.path("expected").asText().equals("fields");
+        return example.expected().equals("fields");
     }
 
-    /** Sets the field of a merged response, unless the count is zero. */
-    public void writeTo(ObjectNode response) {
-        if (count > 0) {
-            response.putObject("uncompared").put("count", count).set("example", example);
-        }
+    /** Returns the value of the example as a JSON string, for a message. */
+    public String quotedValue() {
+        return TextNode.valueOf(example.value()).toString();
+    }
+
+    /** Returns the field of a merged response, which is absent if the count is zero. */
+    public Optional<UncomparedData> toField() {
+        return count == 0 ? Optional.empty() : Optional.of(new UncomparedData(count, Optional.of(example)));
     }
 }

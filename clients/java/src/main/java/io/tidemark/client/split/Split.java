@@ -1,7 +1,7 @@
 package io.tidemark.client.split;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.page.Page;
+import io.tidemark.wire.SplitData;
 import java.util.Optional;
 
 /**
@@ -82,14 +82,14 @@ final class Split {
     }
 
     /** @param restToken the token for an entry of a plan that has none */
-    static Split of(JsonNode entry, Optional<String> restToken, boolean canBeCut, SplitRead read) {
+    static Split of(SplitData entry, Optional<String> restToken, boolean canBeCut, SplitRead read) {
         Split split = new Split(
-                entry.path("partition_id").asInt(),
-                entry.path("from_offset").asLong(),
-                entry.path("to_offset").asLong(),
-                entry.path("time").asLong(),
-                Optional.ofNullable(entry.path("page_token").textValue()).or(() -> restToken),
-                entry.path("bytes").asLong(),
+                entry.partitionId(),
+                entry.fromOffset(),
+                entry.toOffset(),
+                entry.time(),
+                entry.pageToken().or(() -> restToken),
+                entry.bytes(),
                 canBeCut,
                 /* followsFullPage= */ false);
         if (split.token.isPresent() && read.hasSeen(split.partition, split.lastOffset(read.isBackward()))) {

@@ -1,11 +1,11 @@
 package io.tidemark.client.split;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.page.UncomparedSum;
+import io.tidemark.wire.LostOffsets;
+import io.tidemark.wire.ReadProgress;
+import io.tidemark.wire.UncomparedData;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ final class SplitMerge {
             Comparator.<Lane>comparingLong(lane -> lane.turn).thenComparingInt(lane -> lane.first.partition));
 
     private Optional<RuntimeException> damage = Optional.empty();
-    private Optional<JsonNode> lastPlan = Optional.empty();
+    private Optional<ReadProgress> lastPlan = Optional.empty();
 
     /** The stored bytes of the splits that the merge has left, and those of them that a chain has certainly read too. */
     private long leftBehindBytes;
@@ -46,11 +46,25 @@ final class SplitMerge {
     private boolean isInLoss;
 
     // The page that is being filled.
-    private ObjectNode fields = JsonNodeFactory.instance.objectNode();
+    private UncomparedSum uncompared = UncomparedSum.NONE;
+    private List<LostOffsets> lost = new ArrayList<>();
     private List<ReadRecord> records = new ArrayList<>();
     private Map<Integer, Long> passed = new HashMap<>();
-    private List<JsonNode> lastAnswers = new ArrayList<>();
+    private List<ReadProgress> lastAnswers = new ArrayList<>();
     private long pageBytes;
+
+    /** The fields of a merged page. */
+    private record Merged(
+            Optional<String> nextPageToken,
+            boolean caughtUp,
+            Optional<UncomparedData> uncompared,
+            List<LostOffsets> lost)
+            implements ReadProgress {
+        @Override
+        public Optional<Integer> retryAfterMs() {
+            return Optional.of(0);
+        }
+    }
 
     /** The splits of one partition that the merge has not left. */
     static final class Lane {
@@ -84,7 +98,7 @@ final class SplitMerge {
         return lanes;
     }
 
-    void endWith(JsonNode plan) {
+    void endWith(ReadProgress plan) {
         lastPlan = Optional.of(plan);
     }
 
@@ -115,7 +129,7 @@ final class SplitMerge {
                 && records.size() < wanted - (damage.isPresent() ? 1 : 0)
                 && (pageBytes < PAGE_BYTES || records.isEmpty())
                 && step(lanes.element())) {}
-        if (isInLoss || !records.isEmpty() || fields.has("lost")) {
+        if (isInLoss || !records.isEmpty() || !lost.isEmpty()) {
             return !isInLoss;
         }
         if (damage.isPresent() && (lanes.isEmpty() || wanted == 1)) {
@@ -147,12 +161,12 @@ final class SplitMerge {
         }
         // Deleted offsets are the lowest ones. So a read backwards comes to them after the records of a page.
         boolean reportsLoss = lane.isOpen == read.isBackward()
-                && split.page().filter(page -> page.fields().has("lost")).isPresent();
+                && split.page().filter(page -> !page.fields().lost().isEmpty()).isPresent();
         if (reportsLoss && !records.isEmpty()) {
             return false;
         }
         if (reportsLoss) {
-            split.page().orElseThrow().fields().path("lost").forEach(this::addLoss);
+            split.page().orElseThrow().fields().lost().forEach(this::addLoss);
         }
         if (lane.isOpen) {
             leave(lane);
@@ -194,28 +208,33 @@ final class SplitMerge {
         if (isDamaged) {
             damage = damage.or(() -> Optional.of(failure));
             lanes.remove();
-        } else if (records.isEmpty() && !fields.has("lost")) {
+        } else if (records.isEmpty() && lost.isEmpty()) {
             throw failure;
         }
         return isDamaged;
     }
 
-    private void open(JsonNode page) {
+    private void open(ReadProgress page) {
         isInLoss = false;
-        UncomparedSum.of(fields).plus(page).writeTo(fields);
+        uncompared = uncompared.plus(page);
     }
 
-    private void addLoss(JsonNode loss) {
-        JsonNode last = fields.path("lost").path(fields.path("lost").size() - 1);
-        String near = read.isBackward() ? "to_offset" : "from_offset";
-        String far = read.isBackward() ? "from_offset" : "to_offset";
-        if (last instanceof ObjectNode before
-                && before.path("partition_id").equals(loss.path("partition_id"))
-                && before.path(far).asLong() == loss.path(near).asLong()) {
-            before.set(far, loss.path(far));
-        } else {
-            fields.withArrayProperty("lost").add(loss.<JsonNode>deepCopy());
+    /** Extends the last loss if this one continues it. */
+    private void addLoss(LostOffsets loss) {
+        if (lost.isEmpty() || !continues(lost.getLast(), loss)) {
+            lost.add(loss);
+            return;
         }
+        LostOffsets last = lost.removeLast();
+        lost.add(new LostOffsets(
+                loss.partitionId(),
+                Math.min(last.fromOffset(), loss.fromOffset()),
+                Math.max(last.toOffset(), loss.toOffset())));
+    }
+
+    private boolean continues(LostOffsets last, LostOffsets next) {
+        return last.partitionId() == next.partitionId()
+                && (read.isBackward() ? last.fromOffset() == next.toOffset() : last.toOffset() == next.fromOffset());
     }
 
     private void leave(Lane lane) {
@@ -226,9 +245,8 @@ final class SplitMerge {
         }
         long last = split.lastOffset(read.isBackward());
         boolean endsInLoss = split.page().stream()
-                .flatMap(page -> page.fields().path("lost").valueStream())
-                .anyMatch(loss -> loss.path("from_offset").asLong() <= last
-                        && last < loss.path("to_offset").asLong());
+                .flatMap(page -> page.fields().lost().stream())
+                .anyMatch(loss -> loss.fromOffset() <= last && last < loss.toOffset());
         isInLoss = (isInLoss || endsInLoss) && split.next().isPresent();
         pageBytes += split.memoryBytes();
         leftBehindBytes += split.bytes();
@@ -247,18 +265,22 @@ final class SplitMerge {
     Page takePage() {
         boolean isLast = lanes.isEmpty() && damage.isEmpty();
         if (isInLoss) {
-            ObjectNode none = JsonNodeFactory.instance.objectNode().put("next_page_token", read.token());
-            return new Page(none, List.of(), 0);
+            return new Page(new Merged(Optional.of(read.token()), false, Optional.empty(), List.of()), List.of(), 0);
         }
-        if (!isLast) {
-            fields.put("next_page_token", read.token());
-        } else if (lastPlan.orElseThrow().has("next_page_token")) {
-            fields.put("caught_up", true).put("retry_after_ms", 0);
-            fields.set("next_page_token", lastPlan.get().path("next_page_token"));
+        Optional<String> next = Optional.of(read.token());
+        if (isLast) {
+            // Only the last plan of a read that follows has a token.
+            next = lastPlan.orElseThrow().nextPageToken();
+            lastAnswers.add(lastPlan.get());
         }
-        lastPlan.filter(any -> isLast).ifPresent(lastAnswers::add);
-        Page page = new Page(fields, records, 0, passed, lastAnswers);
-        fields = JsonNodeFactory.instance.objectNode();
+        Page page = new Page(
+                new Merged(next, isLast && next.isPresent(), uncompared.toField(), lost),
+                records,
+                0,
+                passed,
+                lastAnswers);
+        uncompared = UncomparedSum.NONE;
+        lost = new ArrayList<>();
         records = new ArrayList<>();
         passed = new HashMap<>();
         lastAnswers = new ArrayList<>();

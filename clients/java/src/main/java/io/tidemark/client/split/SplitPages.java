@@ -42,7 +42,7 @@ public final class SplitPages implements AutoCloseable {
     /** Returns whether splits give what follows this page. A page like it could still be the last that the caller needs. */
     public boolean takesOver(Page last, long wanted) {
         return isRunning()
-                || (last.fields().has("max_parallel")
+                || (last.fields().maxParallel().isPresent()
                         && maxParallel > 1
                         && wanted > last.records().size());
     }

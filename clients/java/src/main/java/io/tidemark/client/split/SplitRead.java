@@ -27,8 +27,8 @@ public record SplitRead(
 
     public SplitRead {
         seen = Map.copyOf(seen);
-        maxParallel = Math.min(
-                maxParallel, Math.max(1, first.fields().path("max_parallel").asInt()));
+        maxParallel =
+                Math.min(maxParallel, Math.max(1, first.fields().maxParallel().orElse(1)));
     }
 
     public SplitRead(Kind kind, boolean isSearch, Page first, Map<Integer, Long> seen, int maxParallel) {
@@ -36,11 +36,11 @@ public record SplitRead(
     }
 
     String token() {
-        return first.fields().path("next_page_token").asText();
+        return first.nextToken().orElse("");
     }
 
     long firstBytes() {
-        return first.fields().path("read_bytes").asLong();
+        return first.fields().readBytes().orElse(0L);
     }
 
     boolean isBackward() {

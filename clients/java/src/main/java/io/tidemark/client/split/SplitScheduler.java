@@ -1,13 +1,13 @@
 package io.tidemark.client.split;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.Split.State;
+import io.tidemark.wire.ReadProgress;
+import io.tidemark.wire.SplitData;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides which request of a split read starts next, and gives the answers to the merge. It has no I/O, no threads and no
@@ -37,7 +37,7 @@ public final class SplitScheduler {
 
     private String restToken;
     private boolean isPlanning;
-    private Optional<JsonNode> newestPlan = Optional.empty();
+    private Optional<ReadProgress> newestPlan = Optional.empty();
     private long wanted;
 
     /**
@@ -184,8 +184,8 @@ public final class SplitScheduler {
                 newestPlan.isEmpty() ? 0 : now.cutBytes + now.uncutBytes,
                 newestPlan
                         .filter(plan -> !pace.hasRoom()
-                                && pace.width() == plan.path("max_parallel").asInt())
-                        .map(plan -> plan.path("max_parallel_setting").textValue()));
+                                && pace.width() == plan.maxParallel().orElse(0))
+                        .flatMap(ReadProgress::maxParallelSetting));
     }
 
     /** Returns what the pages need that are on their way, or wait for their turn. */
@@ -234,7 +234,7 @@ public final class SplitScheduler {
         isPlanning = true;
         int partitions = newestPlan.isPresent()
                 ? partitions()
-                : Math.max(1, read.first().fields().path("end_offsets").size());
+                : Math.max(1, read.first().endOffsets().size());
         long bytes = sizes.forPlan(now.cutBytes, now.uncutBytes, partitions, pace.width());
         int limit = Math.max(
                 2 * Math.min(pace.width(), 16), Math.max(pace.width(), read.mixesPartitions() ? partitions : 0));
@@ -286,7 +286,7 @@ public final class SplitScheduler {
         }
     }
 
-    private void addPlan(JsonNode plan) {
+    private void addPlan(ReadProgress plan) {
         if (newestPlan.isEmpty() && hasTooSmallSplits(plan)) {
             failRests(new ChainNeeded());
             return;
@@ -294,7 +294,7 @@ public final class SplitScheduler {
         Map<Integer, Split> lastSplits = new HashMap<>(rests);
         rests.values().forEach(Split::giveWay);
         rests = new HashMap<>();
-        for (JsonNode entry : plan.path("splits")) {
+        for (SplitData entry : plan.splits()) {
             Split split = Split.of(entry, Optional.empty(), /* canBeCut= */ true, read);
             Optional.ofNullable(lastSplits.put(split.partition, split))
                     .ifPresentOrElse(before -> before.followedBy(split), () -> merge.addLane(split));
@@ -304,25 +304,23 @@ public final class SplitScheduler {
         }
         isPlanning = false;
         newestPlan = Optional.of(plan);
-        restToken = plan.path("next_page_token").asText();
+        restToken = plan.nextPageToken().orElse("");
         if (rests.isEmpty()) {
             merge.endWith(plan);
         }
     }
 
-    private boolean hasTooSmallSplits(JsonNode plan) {
+    private boolean hasTooSmallSplits(ReadProgress plan) {
+        long partitions =
+                plan.splits().stream().map(SplitData::partitionId).distinct().count();
         return sizes.areTooSmall(
-                plan.findValues("bytes").stream().mapToLong(JsonNode::asLong).sum(),
-                Math.max(
-                        1,
-                        Set.copyOf(plan.path("splits").findValues("partition_id"))
-                                .size()));
+                plan.splits().stream().mapToLong(SplitData::bytes).sum(), (int) Math.max(1, partitions));
     }
 
     private void replace(Split whole, Page plan, long splitBytes) {
         Split last = whole;
-        for (JsonNode entry : plan.fields().path("splits")) {
-            boolean canBeCut = !entry.has("page_token") || entry.path("bytes").asLong() <= splitBytes;
+        for (SplitData entry : plan.fields().splits()) {
+            boolean canBeCut = entry.pageToken().isEmpty() || entry.bytes() <= splitBytes;
             last = last.followedBy(Split.of(entry, plan.nextToken(), canBeCut, read));
         }
         whole.giveWay();
@@ -331,14 +329,14 @@ public final class SplitScheduler {
     private void addPage(Split split, Page page, long pageBytes) {
         long readBytes = page.nextToken().isEmpty()
                 ? split.bytes()
-                : Math.min(split.bytes(), page.fields().path("read_bytes").asLong());
+                : Math.min(split.bytes(), page.fields().readBytes().orElse(0L));
         sizes.note(page, readBytes);
         // A large record of each partition would not fit into the memory. Its time is enough until it has its turn.
         if (read.mixesPartitions()
                 && page.records().size() == 1
                 && page.sizeBytes() > pageBytes
                 && split.firstRecordMs().isEmpty()
-                && !page.fields().has("lost")
+                && page.fields().lost().isEmpty()
                 && memoryBytes() - split.memoryBytes() + page.sizeBytes() > read.memoryBytes()) {
             split.giveUp(page.sizeBytes(), page.records().get(0).timestampMs());
         } else {

@@ -7,6 +7,9 @@ import io.tidemark.client.page.UncomparedSum;
 import io.tidemark.client.split.SplitPages;
 import io.tidemark.client.split.SplitScheduler.Progress;
 import io.tidemark.client.transport.Cluster;
+import io.tidemark.wire.LostOffsets;
+import io.tidemark.wire.RecordPage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +68,7 @@ public final class StatsRead {
         Page first = add(api.read(path, Map.of(), request));
         // Each response gets room for more groups than the first has, because a page that ends early has read ahead
         // in vain.
-        int allowed = Math.min(maxParallel, first.fields().path("max_parallel").asInt(1));
+        int allowed = Math.min(maxParallel, first.fields().maxParallel().orElse(1));
         int width = (int) Math.min(allowed, Math.max(2, MEMORY_BYTES / 4 / first.length()));
         if (width > 1) {
             request.put("max_bytes", MEMORY_BYTES / width);
@@ -91,38 +94,38 @@ public final class StatsRead {
 
     /** Returns the page without its rows. It parses under the lock, because a tree is much larger than its text. */
     private synchronized Page add(byte[] response) {
-        Page page = Page.parse(response).orElseThrow(api::strangeAnswer);
-        ObjectNode fields = (ObjectNode) page.fields();
+        List<JsonNode> rows = new ArrayList<>();
+        Page page = Page.parse(response, rows::add).orElseThrow(api::strangeAnswer);
+        if (!(page.fields() instanceof RecordPage fields)) {
+            throw api.strangeAnswer();
+        }
         uncompared = uncompared.plus(fields);
-        fields.path("without_number")
-                .forEachEntry((field, records) -> withoutNumber.merge(field, records.asLong(), Long::sum));
-        fields.path("lost").forEach(lost -> lose(lost, "were deleted before the read reached them"));
-        fields.path("too_large")
+        fields.withoutNumber()
+                .orElse(Map.of())
+                .forEach((field, records) -> withoutNumber.merge(field, records, Long::sum));
+        fields.lost().forEach(lost -> lose(lost, "were deleted before the read reached them"));
+        fields.tooLarge()
                 .forEach(lost -> lose(lost, "are too large, cannot be decoded, or have too long a name for a group"));
-        fields.path("rows").forEach(merge::add);
-        fields.remove(List.of("rows", "too_large"));
+        rows.forEach(merge::add);
         return page;
     }
 
-    private void lose(JsonNode lost, String reason) {
-        long from = lost.path("from_offset").asLong();
-        long to = lost.path("to_offset").asLong();
-        caller.lost(lost.path("partition_id").asInt(), from, to, reason);
+    private void lose(LostOffsets lost, String reason) {
+        caller.lost(lost.partitionId(), lost.fromOffset(), lost.toOffset(), reason);
     }
 
     private synchronized Result result(Map<Integer, Long> heldBack) {
-        JsonNode example = uncompared.example();
         String records = uncompared.count() + (uncompared.count() == 1 ? " record has" : " records have");
         if (uncompared.hasUnparsed()) {
             caller.warn(records + " a value that could not be parsed or compared. At least one is a text that might"
-                    + " count, but that no format of parse fits, such as " + example.path("value") + ".");
-        } else if (example.path("expected").asText().equals("time")) {
-            caller.warn(records + " a value that could not be compared, such as " + example.path("value") + " in "
-                    + example.path("field").asText() + ".");
+                    + " count, but that no format of parse fits, such as " + uncompared.quotedValue() + ".");
+        } else if (uncompared.example().expected().equals("time")) {
+            caller.warn(records + " a value that could not be compared, such as " + uncompared.quotedValue() + " in "
+                    + uncompared.example().field() + ".");
         } else if (uncompared.count() > 0) {
             caller.warn(records
-                    + " a value that could not be added or compared, such as " + example.path("value") + " in "
-                    + example.path("field").asText() + ". A sum takes only numbers, and a record counts only if it"
+                    + " a value that could not be added or compared, such as " + uncompared.quotedValue() + " in "
+                    + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it"
                     + " meets the conditions. To see such values, group by that field, or ask for its last value.");
         }
         merge.emptyFields().forEach(field -> caller.warn("No group has a value for the field " + field + "."));

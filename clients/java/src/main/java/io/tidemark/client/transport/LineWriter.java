@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.wire.EndOffset;
+import io.tidemark.wire.ProblemData;
+import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -199,7 +202,10 @@ public class LineWriter {
                     return failed(batch, problem, Optional.of(e));
                 }
                 condition.remove("end_offset");
-                condition.putArray("end_offsets").add(((ObjectNode) problem.body()).retain("partition_id", "offset"));
+                EndOffset checked = new EndOffset(
+                        problem.body().partitionId().orElseThrow(api::strangeAnswer),
+                        problem.body().offset().orElseThrow(api::strangeAnswer));
+                condition.putArray("end_offsets").add(WireJson.tree(checked));
             }
         }
     }
@@ -254,7 +260,7 @@ public class LineWriter {
                 : Optional.of(new Problem(
                         report.path("message").asText(),
                         code / 100,
-                        report,
+                        ProblemData.in(report),
                         code / 100 == 503 || kafkaError.equals(NOT_ATTEMPTED),
                         code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT")));
     }

@@ -1,33 +1,32 @@
 package io.tidemark.client.transport;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tidemark.wire.ProblemData;
 
 /**
  * Why a request or a record has failed.
  *
  * @param status 0 if there was no answer
- * @param body the API's error, or its report of the record
+ * @param body the API's error, or the error in its report of the record
  * @param isTemporary whether the same request could succeed later
  */
-public record Problem(String message, int status, JsonNode body, boolean isTemporary, boolean mayHaveApplied) {
+public record Problem(String message, int status, ProblemData body, boolean isTemporary, boolean mayHaveApplied) {
     /** For a record that was not sent. */
     public Problem(String message) {
-        this(message, 0, MissingNode.getInstance(), false, false);
+        this(message, 0, ProblemData.NONE, false, false);
     }
 
     public int code() {
-        return body.path("error_code").asInt();
+        return body.errorCode();
     }
 
     /** Returns Tidemark's name for the error, or an empty text. */
     public String name() {
-        return body.path("error_name").asText();
+        return body.errorName().orElse("");
     }
 
     /** Returns Kafka's name for the error, or an empty text. */
     public String kafkaError() {
-        return body.path("kafka_error").asText();
+        return body.kafkaError().orElse("");
     }
 
     public boolean isConflict() {

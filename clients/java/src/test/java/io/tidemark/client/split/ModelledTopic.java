@@ -1,5 +1,6 @@
 package io.tidemark.client.split;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -8,6 +9,9 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.page.Payload;
 import io.tidemark.client.page.ReadRecord;
 import io.tidemark.client.split.SplitScheduler.Request;
+import io.tidemark.wire.EndOffset;
+import io.tidemark.wire.RecordPage;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -85,8 +89,11 @@ final class ModelledTopic {
         }
         readBytes += blocks * BLOCK;
         ObjectNode fields = fields(token(next)).put("read_bytes", blocks * BLOCK);
-        Arrays.stream(ends).forEach(fields.putArray("end_offsets")::add);
-        return new Page(fields, List.of(), 0);
+        ArrayNode endOffsets = fields.putArray("end_offsets");
+        for (int partition = 0; partition < ends.length; partition++) {
+            endOffsets.add(WireJson.tree(new EndOffset(partition, ends[partition])));
+        }
+        return page(fields, List.of(), 0);
     }
 
     Page answer(Request request) {
@@ -102,7 +109,7 @@ final class ModelledTopic {
         }
         ObjectNode plan = fields("");
         long next = cut(partition, numbers[1], numbers[2], request.limit(), request, plan.putArray("splits"));
-        return new Page(
+        return page(
                 next < numbers[2] ? plan.put("next_page_token", partition + " " + next + " " + numbers[2]) : plan,
                 List.of(),
                 0);
@@ -123,7 +130,7 @@ final class ModelledTopic {
             }
         }
         ObjectNode plan = fields(Arrays.equals(next, ends) ? "" : token(next));
-        return new Page(plan.set("splits", splits), List.of(), 0);
+        return page(plan.set("splits", splits), List.of(), 0);
     }
 
     private long cut(int partition, long from, long end, long share, Request request, ArrayNode splits) {
@@ -159,7 +166,7 @@ final class ModelledTopic {
         readBytes += (next - from) * BLOCK;
         ObjectNode fields =
                 fields(next < end ? partition + " " + next + " " + end : "").put("read_bytes", (next - from) * BLOCK);
-        return new Page(fields, Collections.unmodifiableList(records), records.size() * recordBytes * 3 / 4);
+        return page(fields, Collections.unmodifiableList(records), records.size() * recordBytes * 3 / 4);
     }
 
     private ObjectNode fields(String nextToken) {
@@ -172,5 +179,9 @@ final class ModelledTopic {
 
     private static String token(long[] next) {
         return Arrays.stream(next).mapToObj(Long::toString).collect(Collectors.joining(" "));
+    }
+
+    private static Page page(JsonNode fields, List<ReadRecord> records, long length) {
+        return new Page(WireJson.read(fields, RecordPage.class).orElseThrow(), records, length);
     }
 }
