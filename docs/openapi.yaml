@@ -3708,13 +3708,13 @@ components:
       type: object
       required: [schema]
       properties:
-        schema: {type: string, description: "the text, or a Protobuf descriptor in base64. The default type is AVRO."}
+        schema: {type: string, description: "The schema as text, or a base64-encoded Protobuf descriptor. The default type is AVRO."}
         schemaType: {$ref: "#/components/schemas/SchemaType"}
         references: {type: array, items: {$ref: "#/components/schemas/SchemaReference"}}
         metadata: {type: object}
-        id: {type: integer, description: only for a registration in the mode IMPORT}
-        version: {type: integer, description: "with `id`; the default is the next version"}
-        guid: {type: string, description: "with `id`; the default is computed as Confluent's registry does"}
+        id: {type: integer, description: Only for a registration in IMPORT mode.}
+        version: {type: integer, description: "Only with `id`. The default is the next version."}
+        guid: {type: string, description: "Only with `id`. By default, it is computed in the same way as in Confluent's registry."}
     CompatibilityLevel:
       type: string
       enum: [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
@@ -3731,7 +3731,7 @@ components:
         producer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: Bytes written per second.}
         consumer_byte_rate: {type: [integer, "null"], format: int64, minimum: 1, description: Bytes read per second.}
     GroupMember:
-      description: One consumer. Generated Java clients cannot return a type with the name Consumer.
+      description: The same as `Consumer`. It has its own name because generated Java clients cannot return a type named Consumer.
       allOf:
         - $ref: "#/components/schemas/Consumer"
         - type: object
@@ -3743,15 +3743,16 @@ components:
       minimum: 0
     TimestampText:
       description: |
-        Epoch milliseconds, a date (its start in UTC), or RFC 3339 with any offset; not before 1970. The seconds may be
-        left out, and the offset may be `+0200` or `+02`. A number from 1000000000 to 99999999999 is an error, because
-        it looks like seconds. So is one that looks like microseconds, nanoseconds or a date such as 20260520.
+        Epoch milliseconds, a date (meaning its start in UTC), or an RFC 3339 time with any offset, not before 1970. The
+        seconds are optional, and the offset can also be written as `+0200` or `+02`. A number from 1000000000 to
+        99999999999 is rejected, because it looks like epoch seconds. So is a number that looks like microseconds,
+        nanoseconds or a date such as 20260520.
       type: string
       pattern: "^([0-9]{1,19}|[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,30})?)? ?([Zz]|[+-][0-9]{2}(:?[0-9]{2})?))?)$"
     Warning:
       description: |
-        Present if the request was carried out, but probably does not do what was meant: a header's `value`
-        is base64 but looks like a word, or a record is already older than the topic's `retention.ms`.
+        Present if the request succeeded, but probably did not do what was intended. For example, a header's `value` is
+        valid base64 but looks like a word, or a record is already older than the topic's `retention.ms`.
       type: string
     PartitionId:
       type: integer
@@ -3764,34 +3765,34 @@ components:
         * `AVRO`, `JSONSCHEMA`, `PROTOBUF`: any JSON value, which is encoded with a schema. A read never returns these.
       enum: [BINARY, STRING, JSON, AVRO, JSONSCHEMA, PROTOBUF]
     EncodedType:
-      description: The data is JSON, and is stored in the format of its schema, with the id of the schema in front.
+      description: The data is given as JSON, and stored in the format of its schema, prefixed with the schema id.
       enum: [AVRO, JSONSCHEMA, PROTOBUF]
     KafkaError:
-      description: Kafka's name of the error, or NONE
+      description: Kafka's name for the error, or NONE.
       type: string
       pattern: "^[A-Z_]+$"
     ErrorName:
       description: |
-        Tells apart errors that share an `error_code`. A name never changes, and later releases can add others.
+        Distinguishes errors that share an `error_code`. Names never change, but later releases can add new ones.
 
         | name | meaning |
         |---|---|
-        | UNKNOWN_FIELD | this release does not know the `field` of the body |
+        | UNKNOWN_FIELD | the body contains a `field` that this release does not know |
         | UNKNOWN_TIME_ZONE | the `zone` is neither an offset nor a time zone that this release knows |
         | TOO_MANY_RECORDS | send the same records in smaller requests |
-        | TOO_LARGE | a single record, or a batch of Kafka, is too large |
-        | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records, or with `content_differs` for other content |
+        | TOO_LARGE | a single record or a Kafka record batch is too large |
+        | IDEMPOTENCY_KEY_REUSED | the key was already used for a different number of records or, with `content_differs`, for different content |
         | AMBIGUOUS_ARRAY | `stats` would aggregate over several elements of an array that a condition or a group also names |
-        | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
-        | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` names it |
-        | PAGE_TOKEN_REFUSED | the `page_token` is damaged, is for another topic or query, or lies above the end of a restored log; start again without it |
-        | INVALID_CONDITION | `where` cannot be read, or has two readings; the message says what to write |
-        | DECIMAL_MARK_NEEDED | the string in `value`, of the record's field `field`, is another number with each decimal mark; send `decimal_mark` |
-        | CONSENT_NEEDED | the change can delete data or move keys; `needs` says what the list `allow` lacks |
+        | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but records have already been stored with its key, and they may be the same ones |
+        | PARTITION_DAMAGED | a stored batch is damaged, or its object is missing; `tidemark audit --deep` identifies it |
+        | PAGE_TOKEN_REFUSED | the `page_token` is corrupt, belongs to another topic or query, or points beyond the end of a restored log; restart without it |
+        | INVALID_CONDITION | `where` cannot be parsed, or is ambiguous; the message explains how to fix it |
+        | DECIMAL_MARK_NEEDED | the string in `value`, from the record's field `field`, means a different number depending on the decimal mark; send `decimal_mark` |
+        | CONSENT_NEEDED | the change can delete data or move keys; `needs` lists the confirmations that are missing from `allow` |
         | COMPACTED_TOPIC_HAS_RECORDS | a compacted topic cannot get more partitions while it has records |
       type: string
     Delivery:
-      description: A record whose text is too large for an answer has its key and value as BINARY.
+      description: A record that is delivered to a worker. If it is too large for a response as text, its key and value are BINARY.
       type: object
       required: [partition_id, offset, timestamp, timestamp_type, headers, key, value, delivery_count, lock]
       properties:
@@ -3816,32 +3817,32 @@ components:
           $ref: "#/components/schemas/Decoded"
         too_large:
           description: |
-            True if the record is too large for an answer; otherwise absent. It then comes without key, value and
-            headers. A Kafka client can read it.
+            True if the record is too large for a response, and otherwise absent. The record is then returned without its
+            key, value and headers. A Kafka client can read it.
           type: boolean
         delivery_count: {type: integer, minimum: 1}
         lock:
-          description: acknowledges this record. The records of one answer can have different locks.
+          description: The lock with which to acknowledge this record. The records in one response can have different locks.
           type: string
       additionalProperties: false
     Payload:
       description: |
-        A key or a value. For a type with a schema, give at most one of `schema`, `schema_id` and `schema_version`.
-        Without them, the latest version of the subject is used. As in Confluent's proxy, a request without `type` is
-        accepted too if it has `data`, and a schema is found for it. Data that does not fit fails the whole request
-        with 400. A schema that is missing, invalid or incompatible fails it with the error code of the registry.
+        A key or a value. For a type with a schema, specify at most one of `schema`, `schema_id` and `schema_version`. By
+        default, the latest version of the subject is used. As in Confluent's REST Proxy, `type` can be omitted if there
+        is `data` and a schema is found for it. Data that does not match its schema fails the whole request with status
+        400. A missing, invalid or incompatible schema fails it with the registry's error code.
       type: object
       required: [type]
       properties:
         type:
           $ref: "#/components/schemas/PayloadType"
         data:
-          description: null or absent for a record without a key, or for a tombstone
+          description: Null or absent for a record without a key, or for a tombstone.
         subject:
-          description: by default `<topic>-key` or `<topic>-value`. On AWS Lambda, `schema` allows only these two.
+          description: The default is `<topic>-key` or `<topic>-value`. On AWS Lambda, only these two can be used with `schema`.
           type: [string, "null"]
         schema:
-          description: the text of a schema without references; it is registered under the subject
+          description: The text of a schema without references, which is registered under the subject.
           type: [string, "null"]
         schema_id: {type: [integer, "null"], minimum: 1}
         schema_version: {type: [integer, "null"], minimum: 1}
@@ -3856,8 +3857,8 @@ components:
       additionalProperties: false
     Decoded:
       description: |
-        A key or value that names a schema of the registry. It has either `data` or `error`. The stored bytes stay in
-        `key` and `value`.
+        A key or value that refers to a schema in the registry. It has either `data` or `error`. The stored bytes are
+        still returned in `key` and `value`.
       type: object
       required: [type, schema_id]
       properties:
@@ -3865,9 +3866,9 @@ components:
           $ref: "#/components/schemas/EncodedType"
         schema_id: {type: integer}
         data:
-          description: any JSON value
+          description: Any JSON value.
         error:
-          description: the path in the data, and why it cannot be decoded
+          description: Where in the data decoding has failed, and why.
           type: string
       additionalProperties: false
 
@@ -3877,12 +3878,12 @@ components:
       properties:
         name: {type: string}
         value:
-          description: a base64 string, with its padding
+          description: A base64 string, with padding.
           type: [string, "null"]
         text:
           description: |
-            The value as text. A written header can have it instead of `value`. A header that is read has it if the
-            value is UTF-8, unless the record would then be too large for an answer.
+            The value as a string. A write can specify it instead of `value`. A read returns it if the value is valid UTF-8,
+            unless that would make the record too large for a response.
           type: [string, "null"]
       additionalProperties: false
     RecordFields:
@@ -3890,8 +3891,8 @@ components:
       properties:
         partition_id:
           description: |
-            The partition of the record. If it is absent, Kafka's default partitioner selects one: by the murmur2 hash
-            of the key, and the same partition for all records of a request without a key.
+            The record's partition. If it is absent, Kafka's default partitioner selects one from the murmur2 hash of the
+            key. All records of a request that have no key go to the same partition.
           type: [integer, "null"]
           format: int32
         headers:
@@ -3908,7 +3909,7 @@ components:
             - $ref: "#/components/schemas/Payload"
             - type: "null"
         timestamp:
-          description: the current time if it is absent
+          description: The default is the current time.
           anyOf:
             - type: integer
               format: int64
@@ -3945,7 +3946,7 @@ components:
               - $ref: "#/components/schemas/RecordFields"
             properties:
               id:
-                description: must be different in each entry
+                description: Must be unique within the request.
                 type: string
                 minLength: 1
                 maxLength: 80
@@ -3955,29 +3956,31 @@ components:
       unevaluatedProperties: false
     WriteCondition:
       description: |
-        The entries are stored only if their partition has no record at or after an offset. Markers and aborted records do
-        not count. Give either `end_offsets` or `end_offset`. A producer id or a transaction cannot have a condition.
+        The entries are stored only if their partition has no record at or after a given offset. Transaction markers and
+        aborted records are ignored. Specify either `end_offsets` or `end_offset`. A condition cannot be combined with a
+        producer id or a transaction.
 
-        The entries choose their partition as always. With several partitions, each entry needs a key or a `partition_id`.
-        After partitions were added to the topic, a key alone is enough only if `end_offsets` has one partition, or all.
+        The entries' partition is selected as usual. If the topic has several partitions, each entry needs a key or a
+        `partition_id`. After partitions have been added to the topic, a key alone is sufficient only if `end_offsets`
+        lists one partition or all of them.
       type: object
       required: [scope]
       properties:
         scope:
           description: |
-            With `key`, only records with a key of these entries count. Keys are compared as stored bytes, so each entry
+            With `key`, only records with the key of one of the entries count. Stored bytes are compared, so each entry
             needs a key without a schema.
           type: string
           enum: [key, partition]
         end_offsets:
-          description: as a read gives them; must have the partition of the entries
+          description: As returned by a read. The list must include the entries' partition.
           type: array
           minItems: 1
           maxItems: 1000
           items:
             $ref: "#/components/schemas/EndOffset"
-        end_offset: {type: integer, format: int64, minimum: 0, description: the offset for whichever partition the entries go to}
-        topic_id: {type: string, format: uuid, description: refuses a topic that was deleted and created again}
+        end_offset: {type: integer, format: int64, minimum: 0, description: The offset for whichever partition the entries go to.}
+        topic_id: {type: string, format: uuid, description: Rejects the write if the topic has been deleted and created again.}
       additionalProperties: false
     PayloadReport:
       type: object
@@ -3987,11 +3990,11 @@ components:
           $ref: "#/components/schemas/PayloadType"
         schema_id: {type: integer}
         subject:
-          description: absent if only `schema_id` has chosen the schema; the same holds for `schema_version`
+          description: Absent if the schema was selected only by `schema_id`. The same applies to `schema_version`.
           type: string
         schema_version: {type: integer}
         size:
-          description: size in bytes
+          description: The size in bytes.
           type: integer
           minimum: 0
       additionalProperties: false
@@ -4008,7 +4011,7 @@ components:
         offset:
           $ref: "#/components/schemas/Offset"
         timestamp:
-          description: the stored timestamp
+          description: The stored timestamp.
           type: integer
           format: int64
           minimum: 0
@@ -4020,24 +4023,24 @@ components:
           $ref: "#/components/schemas/Repeated"
     Repeated:
       description: |
-        Present and true if an earlier request with the same idempotency key or sequence number has stored a record at
-        this offset. This request has then stored nothing there.
+        Present and true if an earlier request with the same idempotency key or sequence number stored a record at this
+        offset. In that case, this request has not stored the record again.
       type: boolean
     ContentDiffers:
       description: |
-        Present and true, with the error 42200, if a repeated record differs from the stored one. The report then has the
-        position of the stored record. It is absent if retention or compaction has removed that one. In a conditional
-        write, all entries have it if one differs.
+        Present and true, with error 42200, if a repeated record differs from the stored one. The report then contains the
+        position of the stored record. It is absent if retention or compaction has removed that record. In a conditional
+        write, all entries have it if any of them differs.
       type: boolean
     RecordReport:
-      description: a stored record, or the error of a record that was not stored
+      description: Where a record was stored, or why it was not.
       type: object
       required: [error_code]
       properties:
         warning:
           $ref: "#/components/schemas/Warning"
         error_code:
-          description: 200 if the record is stored; otherwise five digits, as in other errors
+          description: 200 if the record was stored. Otherwise five digits, as in other errors.
           type: integer
         cluster_id: {type: string}
         topic_name: {type: string}
@@ -4046,7 +4049,7 @@ components:
         offset:
           $ref: "#/components/schemas/Offset"
         timestamp:
-          description: the stored timestamp
+          description: The stored timestamp.
           type: integer
           format: int64
           minimum: 0
@@ -4064,10 +4067,10 @@ components:
         content_differs:
           $ref: "#/components/schemas/ContentDiffers"
         record_count:
-          description: only for JSON lines, the number of stored records; if it is 0, there is no partition or offset
+          description: Only for JSON lines. The number of stored records. If it is 0, there is no partition or offset.
           type: integer
         last_offset:
-          description: only for JSON lines, the offset of the last one; records of other requests can lie between its batches
+          description: Only for JSON lines. The offset of the last record. Records of other requests can lie between the batches of this one.
           type: integer
           format: int64
       if:
@@ -4090,7 +4093,7 @@ components:
           required: [rejectedLogRecords, errorMessage]
           properties:
             rejectedLogRecords:
-              description: a number in a string, as OTLP writes 64-bit integers
+              description: A number in a string, which is how OTLP encodes 64-bit integers.
               type: string
             errorMessage: {type: string}
           additionalProperties: false
@@ -4100,7 +4103,7 @@ components:
       required: [code, message]
       properties:
         code:
-          description: the status code of gRPC
+          description: The gRPC status code.
           type: integer
         message: {type: string}
       additionalProperties: false
@@ -4179,10 +4182,10 @@ components:
       additionalProperties: false
     RangeOrder:
       description: |
-        The records of one partition come in offset order, or with `newest` in the reverse of it.
+        The records of each partition are returned in offset order, or in reverse offset order with `newest`.
         * `time`: continue with the partition whose next record is the oldest.
-        * `partition`: one partition after the other. This reads less, and is best for exports.
-        * `newest`: each partition from its end backwards; continue with the one whose next record is the newest.
+        * `partition`: read one partition after another. This reads less data, and is best for exports.
+        * `newest`: read each partition backward from its end, and continue with the one whose next record is the newest.
       enum: [time, partition, newest]
       default: time
     SearchScope:
@@ -4194,7 +4197,7 @@ components:
       enum: [all, auto, stored]
       default: all
     RangeQuery:
-      description: the parameters of `GET …/records`
+      description: The query parameters of `GET …/records`, as JSON.
       type: object
       properties:
         from:
@@ -4202,7 +4205,7 @@ components:
         to:
           $ref: "#/components/schemas/RangeTime"
         partition:
-          description: a text such as `0,2,5`, one number, or an array of numbers
+          description: A string such as `0,2,5`, a single number, or an array of numbers.
         end_offsets: {type: [string, "null"]}
         isolation_level:
           $ref: "#/components/schemas/IsolationLevel"
@@ -4230,7 +4233,7 @@ components:
         where: {type: [string, array, "null"], items: {type: string}}
         where_ignore_case: {type: [boolean, "null"]}
         filters:
-          description: an array of up to 10 patterns, or its JSON text
+          description: An array of up to 10 patterns, or that array as a JSON string.
         decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
         parse: {type: [string, array, "null"], items: {type: string}}
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}
@@ -4241,8 +4244,8 @@ components:
       additionalProperties: false
     StatsQuery:
       description: |
-        Aggregates the selected records. Fields are named as in `where`. A page ends when its rows may need `max_bytes` or 5.7 MB.
-        The response is JSON, and `order` has no effect. `follow` and `max_wait_ms` are refused, and so is `limit` outside a plan.
+        Aggregates the selected records. Fields are named as in `where`. A page ends when its rows could exceed `max_bytes` or 5.7 MB.
+        The response is JSON, and `order` has no effect. `follow` and `max_wait_ms` are rejected, as is `limit` except in a plan.
       type: object
       required: [results]
       properties:
@@ -4250,19 +4253,19 @@ components:
           anyOf:
             - $ref: "#/components/schemas/BucketWidth"
             - {type: "null", enum: [null]}
-        zone: {type: [string, "null"], description: "such as `Europe/Oslo` or `-05:00`: of `by`, and of a `from` or `to` without an offset; UTC by default"}
+        zone: {type: [string, "null"], description: "The time zone for `by`, and for a `from` or `to` without an offset, such as `Europe/Oslo` or `-05:00`. The default is UTC."}
         group_by:
           type: [array, "null"]
           maxItems: 10
           items:
             $ref: "#/components/schemas/StatsField"
         results:
-          description: up to ten of each kind. With none, the rows have only the counts.
+          description: At most ten of each kind. If the list is empty, the rows contain only counts.
           type: array
           items:
             $ref: "#/components/schemas/StatsResult"
         digits:
-          description: rounds each number of a `tally` to this many significant digits, a tie to the even one
+          description: Rounds each number in a `tally` to this many significant digits, with ties to even.
           type: [integer, "null"]
           format: int32
           minimum: 1
@@ -4271,10 +4274,10 @@ components:
     BucketWidth:
       anyOf:
         - {type: string, enum: [minute, hour, day, week, month, year]}
-        - description: from one second to below a day, such as `10s`, `5m` or `1h30m`. `1d` and `1w` mean `day` and `week`.
+        - description: At least one second and less than a day, such as `10s`, `5m` or `1h30m`. `1d` and `1w` mean `day` and `week`.
           type: string
           pattern: "^([0-9]+(ms|[smhdw]))+$"
-    StatsField: {type: string, minLength: 1, maxLength: 200, description: with at most 20 dots}
+    StatsField: {type: string, minLength: 1, maxLength: 200, description: A field path with at most 20 dots.}
     StatsResult:
       description: One kind of result, with its field. `StatsRow` describes the kinds.
       type: object
@@ -4291,14 +4294,14 @@ components:
       additionalProperties: false
     StatsRow:
       description: |
-        What one page has of a group, in this order:
+        One page's partial result for a group, with these elements in this order:
 
         1. Only with `by`: the start of the time bucket, or null for records without a timestamp.
-        2. A name for each field of `group_by`; null if the field is missing or null.
+        2. The group's value for each field in `group_by`, or null if the field is missing or null.
         3. The number of records.
         4. A cell for each of `results`.
 
-        Merge the rows with the same time and names from all pages and splits, in any order. Numbers from records are exact
+        Merge the rows with the same time and group values from all pages and splits, in any order. Numbers from records are exact
         decimals in strings, each with only one spelling.
 
         | kind | cell | merge |
@@ -4307,7 +4310,7 @@ components:
         | `sum`, `min`, `max` | a decimal, or null without a number | add, or keep the extreme |
         | `last` | `[timestamp, partition, offset, value]`. The value is JSON in a string, and `"null"` if the record lacks it | keep the greatest timestamp, then partition, then offset |
         | `tally` | each number and how often it occurs, in any order, such as `["9",2,"13",1]` | add the counts of equal numbers |
-        | `distinct` | the names that the field would give to groups, without null | unite |
+        | `distinct` | the distinct values of the field as `group_by` would return them, without null | take the union |
 
         An average is `sum` divided by `numbers`. The percentile p of a tally with n numbers is the number at the rank ceil(p × n / 100), counted from 1.
       type: array
@@ -4320,7 +4323,7 @@ components:
           format: int64
           minimum: 0
         - $ref: "#/components/schemas/TimestampText"
-        - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: only with a `zone` of `stats` or of a histogram}
+        - {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9:.]+$", description: Only if `stats` or the histogram has a `zone`.}
         - type: "null"
     SelectedFields:
       description: |
@@ -4333,7 +4336,7 @@ components:
       examples:
         - {status: "500", user: '"ann"'}
     RangeRecord:
-      description: A record whose text is too large for an answer has its key and value as BINARY.
+      description: A record in a page. If it is too large for a response as text, its key and value are BINARY.
       type: object
       required: [partition_id, offset, timestamp, timestamp_type, headers, key, value]
       properties:
@@ -4359,12 +4362,13 @@ components:
         decoded_value:
           $ref: "#/components/schemas/Decoded"
         aborted:
-          description: true if the record belongs to an aborted transaction; otherwise absent
+          description: True if the record belongs to an aborted transaction, and otherwise absent.
           type: boolean
         too_large:
           description: |
-            True if the record is too large for an answer or for `filters`; otherwise absent. It then comes without key,
-            value and headers. It has the wanted `key`, but may not match the rest of a search. A Kafka client can read it.
+            True if the record is too large for a response or for `filters`, and otherwise absent. The record is then
+            returned without its key, value and headers. It has the requested `key`, but may not match the rest of a search.
+            A Kafka client can read it.
           type: boolean
       additionalProperties: false
     Erasure:
@@ -4373,18 +4377,18 @@ components:
       properties:
         partition_id:
           $ref: "#/components/schemas/PartitionId"
-        table: {type: boolean, description: "true in place of `partition_id`, for the rows of the Iceberg table"}
-        backups: {type: boolean, description: "true in place of `partition_id`, for everything that a restore brings back"}
+        table: {type: boolean, description: "Set this to true instead of `partition_id` to erase the rows of the Iceberg table."}
+        backups: {type: boolean, description: "Set this to true instead of `partition_id` to erase everything that a restore brings back."}
         origins:
           description: |
-            With `table`, only rows whose header `__dlq.errors.topic` names one of these topics go. A row without that header
-            counts for the table's own topic, which can be deleted.
+            Only with `table`. Erases only the rows whose header `__dlq.errors.topic` names one of these topics. A row without
+            that header belongs to the table's own topic, which may have been deleted.
           type: array
           minItems: 1
           maxItems: 1000
           items: {type: string}
         key:
-          description: The stored bytes, as in a write. Give a key that has a schema with the type BINARY.
+          description: The stored bytes, specified as in a write. For a key with a schema, use the type BINARY.
           allOf:
             - $ref: "#/components/schemas/Payload"
       additionalProperties: false
@@ -4394,7 +4398,7 @@ components:
         - $ref: "#/components/schemas/TableErasure"
         - $ref: "#/components/schemas/BackupErasure"
     TransactionState:
-      description: Kafka's name of the state
+      description: Kafka's name for the state.
       enum: [Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort]
     # The rest of this file is generated from the records in the module wire. See CONTRIBUTING.md.
     Acknowledgement:

@@ -1,3 +1,4 @@
+import type * as Api from "./api-types.ts";
 import { ConditionalWriter } from "./conditional-write.ts";
 import { type Cursor, parseCursor } from "./cursor.ts";
 import { type Encoding, recordOf } from "./encoder.ts";
@@ -309,12 +310,11 @@ export class Topic<V = unknown> {
 
   /** Returns for each partition the first offset at or after the time, or null if it has none. */
   async offsetsAt(time: Time): Promise<Map<number, number | null>> {
-    type Found = { partition_id: number; offset: number; kafka_error_code?: number };
     const timestamp = timeMs(time);
-    const { partitions_count: length } = await this.#http.json<{ partitions_count: number }>("GET", this.#path);
+    const { partitions_count: length } = await this.#http.json<Api.Topic>("GET", this.#path);
     const partitions = Array.from({ length }, (_, id) => ({ partition_id: id, timestamp }));
     const { data } = await this.#http
-      .json<{ data: Found[] }>("POST", `${this.#path}/offsets:list`, { isolation_level: "read_committed", partitions })
+      .json<Api.OffsetsAnswers>("POST", `${this.#path}/offsets:list`, { isolation_level: "read_committed", partitions })
       .catch((error: unknown) => {
         // A request for one partition then gives the offset, or the exact error.
         if (error instanceof TidemarkError && String(error.status).startsWith("4")) return { data: [] };
@@ -325,7 +325,7 @@ export class Topic<V = unknown> {
     for (const { partition_id: id } of partitions) {
       const { offset } =
         data.find((found) => found.partition_id === id && !found.kafka_error_code) ??
-        (await this.#http.json<Found>("GET", `${this.#path}/partitions/${id}/offset?${query}`));
+        (await this.#http.json<Api.PartitionOffset>("GET", `${this.#path}/partitions/${id}/offset?${query}`));
       offsets.set(id, offset < 0 ? null : offset);
     }
     return offsets;

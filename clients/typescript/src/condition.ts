@@ -1,5 +1,6 @@
 /** Turns `unlessChanged` into the condition of a request. */
 
+import type * as Api from "./api-types.ts";
 import { type Cursor, KEYS } from "./cursor.ts";
 import { toBase64 } from "./encoding.ts";
 import type { Page } from "./pages.ts";
@@ -12,7 +13,7 @@ export interface Target {
 }
 
 export interface Condition {
-  fields: { scope: "key" | "partition"; end_offset?: number } & Pick<Page, "end_offsets" | "topic_id">;
+  fields: Api.WriteCondition;
   /** Undefined lets the key choose it. */
   partition: number | undefined;
 }

@@ -1,5 +1,6 @@
 /** How far a read has come. The text of a cursor is the same in the clients of all languages. */
 
+import type * as Api from "./api-types.ts";
 import { fromBase64, fromJson, isSame, textOrBytes, toBase64, toJson } from "./encoding.ts";
 import { TidemarkError } from "./errors.ts";
 
@@ -21,13 +22,11 @@ export interface Cursor {
   topic_id?: string | null;
 }
 
-export interface Progress {
-  data: { partition_id: number; offset: number }[];
-  page_token?: string;
-  next_page_token?: string;
-  caught_up?: boolean;
-  end_offsets?: { partition_id: number; offset: number }[];
-  topic_id?: string;
+export interface Progress extends Pick<
+  Api.RecordPage,
+  "page_token" | "next_page_token" | "caught_up" | "end_offsets" | "topic_id"
+> {
+  data: Pick<Api.RangeRecord, "partition_id" | "offset">[];
 }
 
 /** The token of a read backwards that has nothing left. */

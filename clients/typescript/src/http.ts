@@ -1,5 +1,6 @@
 /** Sends requests, repeats those that may be repeated, and explains the answers that are errors. */
 
+import type * as Api from "./api-types.ts";
 import { fromJson, toJson } from "./encoding.ts";
 import { messageOf, TidemarkError } from "./errors.ts";
 import type { Answer, Exchange } from "./exchange.ts";
@@ -165,7 +166,7 @@ export class Http {
 
   async #findCluster(deadline: number, signal: AbortSignal | undefined): Promise<string> {
     try {
-      type Clusters = { data: [{ cluster_id: string }] };
+      type Clusters = { data: [Api.Cluster] };
       const ask = (): Promise<Clusters> =>
         this.json("GET", "/v3/clusters", undefined, { root: true, deadline, signal });
       return (this.#cluster ||= `/v3/clusters/${segment((await ask()).data[0].cluster_id)}`);
@@ -257,7 +258,7 @@ export class Http {
   }
 
   #refusal(call: string, { status, date, body }: Answer, login: Record<string, string>): TidemarkError {
-    let fields: { error_code?: number; message?: unknown; Message?: unknown; kafka_error?: string } = {};
+    let fields: Partial<Omit<Api.Problem, "message">> & { message?: unknown; Message?: unknown } = {};
     const text = new TextDecoder().decode(body);
     const reports = /^\{"(error_code|successes)":/.test(text) ? text : "";
     try {

@@ -1,20 +1,17 @@
 /** Fetches the pages of a read. */
 
+import type * as Api from "./api-types.ts";
 import { parseBinaryPage } from "./binary-page.ts";
-import type { Progress, Query } from "./cursor.ts";
+import type { Query } from "./cursor.ts";
 import { toJson } from "./encoding.ts";
 import { messageOf, warn } from "./errors.ts";
 import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.ts";
 import { type Fields, FORMATS } from "./records.ts";
 
-export interface Page extends Progress {
-  kind?: string;
+/** The binary form of a page has no `kind`. */
+export interface Page extends Omit<Api.RecordPage, "kind" | "data"> {
+  kind?: Api.RecordPage["kind"];
   data: Fields[];
-  retry_after_ms?: number;
-  max_parallel?: number;
-  lost?: { partition_id: number; from_offset: number; to_offset: number }[];
-  held_back?: { partition_id: number; offsets: number; may_be_in_range: boolean }[];
-  uncompared?: { count: number; example: { field: string; value: string; expected: string } };
 }
 
 export const heldBackOf = ({ held_back: held = [] }: Page): Map<number, number> =>

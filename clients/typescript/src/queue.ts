@@ -1,5 +1,6 @@
 /** The queue of a group: its creation, and the start and stop of its worker. */
 
+import type * as Api from "./api-types.ts";
 import { textOrBytes } from "./encoding.ts";
 import { TidemarkError, warnOnce } from "./errors.ts";
 import { checkHandler, type Handler } from "./handlers.ts";
@@ -50,7 +51,7 @@ export class Queue<V = unknown> {
     }
     const path = pathOf(this.#address);
     const create = async (): Promise<void> => {
-      await this.#address.http.json("PUT", path, { start: "earliest" });
+      await this.#address.http.json("PUT", path, { start: "earliest" } satisfies Api.NewQueue);
     };
     const source = { ...this.#address, path, create };
     const handle = source.lettersOf ? checkingLetters(handler, source) : handler;
@@ -73,10 +74,7 @@ export class Queue<V = unknown> {
   /** Returns the queue of this group on the dead-letter topic of this queue. */
   async deadLetters(): Promise<Queue<V>> {
     const { http, group } = this.#address;
-    const { dead_letter_topic: topic } = await http.json<{ dead_letter_topic: string | null }>(
-      "GET",
-      pathOf(this.#address),
-    );
+    const { dead_letter_topic: topic } = await http.json<Api.Queue>("GET", pathOf(this.#address));
     if (!topic) {
       throw new TidemarkError(`The group ${group} has no dead-letter topic.`);
     }

@@ -1,5 +1,6 @@
 /** Records, and how their keys and values become bytes and come back. */
 
+import type * as Api from "./api-types.ts";
 import { NO_CURSOR, type PageCursors, textOf } from "./cursor.ts";
 import {
   fromBase64,
@@ -51,20 +52,16 @@ export interface Position {
   repeated?: true;
 }
 
-/** A record in an answer of the API. */
-export interface Fields {
-  partition_id: number;
-  offset: number;
-  timestamp: number;
-  headers: { name: string; value: string | null }[];
+/** A record of a page, a delivery or an event. With `FORMATS`, its key and value are strings. */
+export interface Fields
+  extends
+    Pick<Api.RangeRecord, "partition_id" | "offset" | "timestamp" | "fields" | "too_large">,
+    Partial<Pick<Api.Delivery, "delivery_count">> {
+  headers: Required<Pick<Api.Header, "name" | "value">>[];
   key: Payload;
   value: Payload;
-  decoded_key?: { data?: unknown };
-  decoded_value?: { data?: unknown };
-  /** The JSON of each field that the read has named. It is null if the value has no fields. */
-  fields?: Record<string, string> | null;
-  delivery_count?: number;
-  too_large?: boolean;
+  decoded_key?: Pick<Api.Decoded, "data">;
+  decoded_value?: Pick<Api.Decoded, "data">;
 }
 
 interface Payload {

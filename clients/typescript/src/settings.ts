@@ -1,13 +1,10 @@
 /** Compares the settings that `create` was given with those of the topic that exists. */
 
+import type * as Api from "./api-types.ts";
 import { TidemarkError, warn } from "./errors.ts";
 import { type Http, isDenied, segment } from "./http.ts";
 
-interface Config {
-  name: string;
-  value: string;
-}
-
+type Config = Pick<Api.TopicConfig, "name" | "value">;
 type Values = Map<string, string>;
 
 const POLICY = "cleanup.policy";
@@ -25,12 +22,11 @@ export async function compareSettings(http: Http, topic: string, partitions: num
   const differences: string[] = [];
   let found: Values = new Map();
   try {
-    const count =
-      partitions === -1 ? -1 : (await http.json<{ partitions_count: number }>("GET", path)).partitions_count;
+    const count = partitions === -1 ? -1 : (await http.json<Api.Topic>("GET", path)).partitions_count;
     if (count !== partitions) {
       differences.push(`partitions is ${count}, not ${partitions}`);
     }
-    found = valuesOf(configs.length ? (await http.json<{ data: Config[] }>("GET", `${path}/configs`)).data : []);
+    found = valuesOf(configs.length ? (await http.json<Api.TopicConfigList>("GET", `${path}/configs`)).data : []);
     for (const { name, value } of configs) {
       const actual = found.get(name) ?? "unset";
       if (meaning(actual) !== meaning(value)) {

@@ -1,5 +1,6 @@
 /** Cuts a read into parts that can be read side by side. The text of a split is the same in the clients of all languages. */
 
+import type * as Api from "./api-types.ts";
 import { type Cursor, decode, encode, KEYS, type Query } from "./cursor.ts";
 import { TidemarkError } from "./errors.ts";
 import { heldBackOf, type Page, type Pages } from "./pages.ts";
@@ -17,10 +18,7 @@ export interface Splits extends Array<string> {
   readonly heldBack: ReadonlyMap<number, number>;
 }
 
-interface Plan extends Page {
-  max_parallel: number;
-  splits: { partition_id: number; bytes: number; page_token?: string }[];
-}
+type Plan = Page & Required<Pick<Api.RecordPage, "max_parallel" | "splits">>;
 
 export async function findSplits(pages: Pages, topic: string, asked: Query): Promise<Splits> {
   const query = Object.fromEntries(Object.entries(asked).sort(([a], [b]) => (a < b ? -1 : 1)));

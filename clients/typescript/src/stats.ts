@@ -1,5 +1,6 @@
 /** Reads the pages of a stats query, and turns their rows into groups. */
 
+import type * as Api from "./api-types.ts";
 import type { Query } from "./cursor.ts";
 import { divide } from "./decimal.ts";
 import { fromJson, isJson, toJson } from "./encoding.ts";
@@ -68,7 +69,7 @@ export interface Stats extends Array<Group> {
   readonly digits: number | null;
 }
 
-type StatsPage = Page & { rows: unknown[][]; too_large?: Page["lost"] };
+type StatsPage = Page & Required<Pick<Api.RecordPage, "rows">>;
 
 /** For each option that names fields, the results that the API must give. */
 const KINDS = {

@@ -1,5 +1,6 @@
 /** Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges. */
 
+import type * as Api from "./api-types.ts";
 import { Reject, type TidemarkError, warn, warnOnce } from "./errors.ts";
 import { call, type Handler, report } from "./handlers.ts";
 import { type Http, isOutage, OUTAGE_PAUSE_MS, sleep } from "./http.ts";
@@ -30,14 +31,7 @@ export interface WorkOptions {
   handlerTimeoutMs?: number;
 }
 
-interface Acknowledgement {
-  lock: string;
-  type: "ACCEPT" | "RELEASE" | "REJECT" | "RENEW";
-  offsets?: number[];
-  reason?: string | undefined;
-}
-
-type Delivery = Fields & { lock: string };
+type Delivery = Fields & Pick<Api.Delivery, "lock">;
 
 interface Source {
   http: Http;
@@ -57,7 +51,7 @@ export class Worker<V> {
   readonly #locks = new Map<string, { running: number; renewAt: number }>();
   #running = 0;
   #hanging = 0;
-  #unsent: Acknowledgement[] = [];
+  #unsent: Api.Acknowledgement[] = [];
   #receiveAt = 0;
   #slowUntil = 0;
   #outageUntil = 0;
@@ -132,7 +126,7 @@ export class Worker<V> {
     // While handlers run, a request that hangs must leave time to renew their locks.
     const isBusy = this.#running > 0;
     const deadline = isBusy ? began + Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3) : this.#source.http.deadline(waitMs);
-    let answer: { results: string[]; data?: Delivery[]; retry_after_ms?: number; retry_backoff_unset?: true };
+    let answer: Pick<Api.DeliveryList, "results"> & Partial<Omit<Api.DeliveryList, "data">> & { data?: Delivery[] };
     try {
       const path = `${this.#source.path}/deliveries:${receives ? "receive" : "acknowledge"}`;
       const body = { acknowledgements, lock_ms: lockMs, ...wanted };
@@ -190,7 +184,7 @@ export class Worker<V> {
 
   async #handle(delivery: Delivery): Promise<void> {
     const record = new TopicRecord<V>(this.#source.topic, delivery, this.#source.form);
-    const outcome: Acknowledgement = { lock: delivery.lock, offsets: [delivery.offset], type: "ACCEPT" };
+    const outcome: Api.Acknowledgement = { lock: delivery.lock, offsets: [delivery.offset], type: "ACCEPT" };
     const limitMs = this.#options.handlerTimeoutMs;
     let isLate = false;
     const giveUp = (): void => {
@@ -230,7 +224,7 @@ export class Worker<V> {
     this.#wakeUp.abort();
   }
 
-  #note(outcome: Acknowledgement): void {
+  #note(outcome: Api.Acknowledgement): void {
     this.#unsent.push(outcome);
     // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
     this.#failures = outcome.type === "RELEASE" ? this.#failures + 1 : 0;

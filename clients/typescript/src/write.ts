@@ -1,5 +1,6 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
+import type * as Api from "./api-types.ts";
 import { asSent, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.ts";
 import { randomText } from "./encoding.ts";
 import { messageOf, TidemarkError, warn } from "./errors.ts";
@@ -24,18 +25,8 @@ type Failure = [Entry, TidemarkError];
 
 export type Many = Iterable<NewRecord | TopicRecord> | AsyncIterable<NewRecord | TopicRecord>;
 
-export interface Report {
-  error_code: number;
-  partition_id: number;
-  offset: number;
-  message?: string;
-  error_name?: string;
-  kafka_error?: string;
-  warning?: string;
-  content_differs?: boolean;
-  key?: { schema_id?: number };
-  value?: { schema_id?: number };
-}
+/** The partition and the offset are read only for a record that was stored, which has them. */
+export type Report = Api.RecordReport & Pick<Api.StoredRecord, "partition_id" | "offset">;
 
 /** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
 export class WriteError extends TidemarkError {

@@ -11,9 +11,10 @@ import { Remainder } from "./remainder.js";
 import { addUncompared } from "./search.js";
 import { resultsFor, RowMerge } from "./totals.js";
 
+/** @import {HeldBackOffsets, Uncompared} from './api-types.ts' */
+
 /**
  * @import {Scene} from "./scene.js"
- * @import {Uncompared} from "./search.js"
  * @import {View} from "./view.js"
  */
 
@@ -121,7 +122,7 @@ export class Aggregation {
     this.isComplete = !this.#token;
     this.records = this.groups.reduce((sum, group) => sum + group.count, 0);
     this.missing += lostOffsets(page.lost) + lostOffsets(page.too_large);
-    this.isHeldBack ||= Boolean(page.held_back?.some((/** @type {any} */ held) => held.may_be_in_range));
+    this.isHeldBack ||= Boolean(page.held_back?.some((/** @type {HeldBackOffsets} */ held) => held.may_be_in_range));
     this.#withoutNumber += Object.values(page.without_number)[0] ?? 0;
     this.#uncompared = addUncompared(this.#uncompared, page.uncompared);
     this.remainder.passed(page);

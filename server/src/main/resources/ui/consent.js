@@ -6,9 +6,11 @@ import { patch, post, topicPath } from "./api.js";
 import { ask } from "./dialog.js";
 import { h } from "./dom.js";
 
-/** @typedef {{allow: string, reason: string}} Need */
+/** @import {ConfigChange, Problem} from './api-types.ts' */
 
-/** @type {(topic: string, data: Array<{name: string, value?: string, operation?: string}>) => Promise<unknown>} */
+/** @typedef {NonNullable<Problem["needs"]>[number]} Need */
+
+/** @type {(topic: string, data: ConfigChange[]) => Promise<unknown>} */
 export const alterConfigs = (topic, data) =>
   withConsent((allow) => post(`${topicPath(topic)}/configs:alter`, { data, allow }));
 

@@ -8,10 +8,12 @@ import { h, link } from "./dom.js";
 import { count, number, words } from "./format.js";
 import { addressOf } from "./view.js";
 
+/** @import {Subscription} from './api-types.ts' */
+
 /**
- * @typedef {{topic_name: string, subscription_name: string}} Names
- * @typedef {{state: string, lag: number, failed_again: number, last_error: string}} Redrive
- * @typedef {Names & {dead_letters: boolean, pending_dead_letters: number, redrive?: Redrive}} Owner
+ * @typedef {Pick<Subscription, "topic_name" | "subscription_name">} Names
+ * @typedef {NonNullable<Subscription["redrive"]>} Redrive
+ * @typedef {Subscription & Required<Pick<Subscription, "pending_dead_letters">>} Owner
  */
 
 /** @type {(subscription: Names) => string} */

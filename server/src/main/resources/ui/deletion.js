@@ -10,9 +10,10 @@ import { count, number, offsetsIn } from "./format.js";
 import { backlog } from "./groups.js";
 import { topicRights } from "./rights.js";
 
+/** @import {ConsumerGroup, Partition} from './api-types.ts' */
+
 /**
  * @typedef {{id: string, records: number, goes: string[], writers: string[], stays: string[]}} Effects
- * @typedef {{consumer_group_id: string, consumer_count: number, authorized_operations: string[]}} Group
  */
 
 /** A new AWS account runs only ten functions at once. */
@@ -118,7 +119,7 @@ async function effectsOf(topic, allowed) {
   const letters = await existing([...new Set(letterNames)].filter((name) => name && name !== topic));
   return {
     id,
-    records: /** @type {any[]} */ (partitions).reduce((total, each) => total + offsetsIn(each), 0),
+    records: /** @type {Partition[]} */ (partitions).reduce((total, each) => total + offsetsIn(each), 0),
     goes: [
       ...subscriptions.map((each) => `the subscription ${each.subscription_name}, which invokes ${each.function}`),
       ...queues.map(
@@ -183,10 +184,10 @@ async function writingSubscription(topic) {
 /**
  * Returns the groups that have offsets in a topic, and those whose members read it without any.
  *
- * @type {(topic: string) => Promise<Group[]>}
+ * @type {(topic: string) => Promise<ConsumerGroup[]>}
  */
 async function groupsOf(topic) {
-  /** @type {Group[][]} */
+  /** @type {ConsumerGroup[][]} */
   const [committed, all] = await Promise.all(
     [`${topicPath(topic)}/consumer-groups`, "/consumer-groups"].map(
       async (path) => (await getIfKnown(path))?.data ?? [],

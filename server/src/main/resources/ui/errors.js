@@ -2,7 +2,9 @@
 
 /** Words the errors of the API as the UI does. The API names its parameters, which the user has never seen. */
 
-/** @typedef {{error_name?: string, field?: string, reason?: string, value?: string}} Problem */
+/** @import {Problem as ApiProblem} from './api-types.ts' */
+
+/** @typedef {Partial<ApiProblem>} Problem */
 
 /** The `reason` of an error follows these. */
 const SUBJECTS = new Map([

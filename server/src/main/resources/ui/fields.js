@@ -5,7 +5,9 @@
 import { nameOf, pathOf } from "./conditions.js";
 import { decodedText, fieldEntries } from "./decoded.js";
 
-/** @typedef {{fields?: Record<string, string> | null, value: {data: string | null}, decoded_value?: object}} ReadRecord */
+/** @import {RangeRecord} from './api-types.ts' */
+
+/** @typedef {Pick<RangeRecord, "fields" | "decoded_value"> & {value: {data: string | null}}} ReadRecord */
 
 const MAX_NAMES = 200;
 const MAX_NAME_LENGTH = 200;

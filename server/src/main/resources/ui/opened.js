@@ -6,10 +6,12 @@ import { recordAt } from "./reader.js";
 import { wholeRecord } from "./row.js";
 import { recordId } from "./view.js";
 
+/** @import {RangeRecord} from './api-types.ts' */
+
 /**
  * @import {Scene} from './scene.js'
  * @import {Go} from './view.js'
- * @typedef {{partition_id: number, offset: number}} ShownRecord
+ * @typedef {Pick<RangeRecord, "partition_id" | "offset">} ShownRecord
  */
 
 /** Shows each opened record below its row. A record that has no row, as after a reload, stands above the table. */

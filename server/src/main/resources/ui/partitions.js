@@ -6,7 +6,8 @@ import { button, field, h, redraw } from "./dom.js";
 import { count, number, offsetsIn, size } from "./format.js";
 
 /**
- * @import {Part, Partition} from './scene.js'
+ * @import {Partition} from './api-types.ts'
+ * @import {Part} from './scene.js'
  * @import {Go} from './view.js'
  */
 

@@ -12,15 +12,16 @@ import { TIME_EXAMPLES, typedTime } from "./timeinput.js";
 import { Count, withinApi } from "./times.js";
 import { changed, readAddress } from "./view.js";
 
+/** @import {Subscription, Uncompared} from './api-types.ts' */
+
 /**
  * @import {Query} from './scene.js'
- * @import {Uncompared} from './search.js'
  * @import {View} from './view.js'
  *
- * @typedef {{from: number, to: number | null, conditions: string}} Range
- * @typedef {Range & {mark: number, handled: number, uncompared: number, held_back: number}} Progress
- * @typedef {{state: string, partitions: Array<{lag: number, dead_letters: number, skipped: number}>, replay: Progress}} Replay
- * @typedef {{topic_name: string, subscription_name: string, filters: unknown[]}} Owner
+ * @typedef {NonNullable<Subscription["replay"]>} Progress
+ * @typedef {Pick<Progress, "from" | "to" | "conditions">} Range
+ * @typedef {Subscription & {replay: Progress}} Replay
+ * @typedef {Pick<Subscription, "topic_name" | "subscription_name" | "filters">} Owner
  * @typedef {{from: number, to?: number, filter: Query, records: number, uncompared?: Uncompared, isHeldBack: boolean}} Plan
  */
 

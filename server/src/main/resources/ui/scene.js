@@ -7,10 +7,11 @@ import { namesIn, needsCase, parameters, pathOf, readSearch } from "./conditions
 import { fieldsParameter } from "./fields.js";
 import { iso } from "./format.js";
 
+/** @import {Partition} from './api-types.ts' */
+
 /**
  * @import {View} from './view.js'
  *
- * @typedef {{partition_id: number, log_start_offset: number, last_stable_offset: number, high_watermark: number, size_bytes: number, stored_bytes: number}} Partition
  * @typedef {{conditions: any[], search?: string, other?: string, refusal?: string | false}} Reading as `readSearch` returns it
  * @typedef {Record<string, string | number | boolean | undefined>} Query parameters of the API
  *

@@ -5,12 +5,13 @@ import { button, checkbox, h, options, redraw } from "./dom.js";
 import { number } from "./format.js";
 import { TextList } from "./textlist.js";
 
+/** @import {Uncompared} from './api-types.ts' */
+
 /**
  * @import {Query, Scene} from "./scene.js"
  * @import {Go, View} from "./view.js"
  *
- * @typedef {{expected: string, field: string, value: string}} Example
- * @typedef {{count: number, example: Example}} Uncompared
+ * @typedef {Uncompared["example"]} Example
  * @typedef {"table" | "timeline"} Source each can read records that the other does not
  */
 

@@ -156,13 +156,13 @@ class OpenApiCheckerTest {
     }
 
     @Test
-void openApiSpecExplainsEachErrorName() {
-for (ErrorName name : ErrorName.values()) {
-assertThat(schema("ErrorName").path("description").textValue()).contains("| " + name + " |");
-}
-}
+    void openApiSpecExplainsEachErrorName() {
+        for (ErrorName name : ErrorName.values()) {
+            assertThat(schema("ErrorName").path("description").textValue()).contains("| " + name + " |");
+        }
+    }
 
-private void assertLimit(String request, String keyword, long limit) {
+    private void assertLimit(String request, String keyword, long limit) {
         assertThat(schema(request).at("/properties/" + keyword).asLong())
                 .as("%s %s", request, keyword)
                 .isEqualTo(limit);

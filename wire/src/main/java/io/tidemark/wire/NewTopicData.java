@@ -29,7 +29,7 @@ public record NewTopicData(
      * @param brokerIds Only the number of brokers matters.
      */
     @Schema("required: [partition_id, broker_ids]")
-public record Assignment(
+    public record Assignment(
             @PartitionId int partitionId,
 
             @OmitEmpty @MaxItems(Short.MAX_VALUE) @Schema("{minItems: 1, items: {type: integer}}")

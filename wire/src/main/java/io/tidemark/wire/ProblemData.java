@@ -55,9 +55,8 @@ public record ProblemData(
 
     /** Returns the error in a response or in the report of a written record, or {@link #NONE}. */
     public static ProblemData in(
-            JsonNode
-                    body) { // In the report of a written record, this field is an object that describes the record's
-                            // value.
+            JsonNode body) { // In the report of a written record, this field is an object that describes the record's
+        // value.
         JsonNode fields =
                 body.path("value").isObject() ? body.<ObjectNode>deepCopy().without("value") : body;
         return WireJson.read(fields, ProblemData.class)

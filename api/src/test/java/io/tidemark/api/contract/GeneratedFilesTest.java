@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class GeneratedFilesTest {
     private static final Path RECORDS = Path.of("../wire/src/main/java/io/tidemark/wire");
     private static final Path OPEN_API = Path.of("../docs/openapi.yaml");
+    private static final Path TYPESCRIPT = Path.of("../clients/typescript/src/api-types.ts");
     private static final String MARKER =
             "    # The rest of this file is generated from the records in the module wire. See CONTRIBUTING.md.\n";
 
@@ -21,7 +22,9 @@ class GeneratedFilesTest {
         assertThat(current).contains(MARKER);
         String schemas =
                 OpenApiSchemas.yaml(RECORDS).replaceAll("(?m)^(?=.)", "    ").replaceAll("(?m) +$", "");
-        check(OPEN_API, current.substring(0, current.indexOf(MARKER)) + MARKER + schemas);
+        String openApi = current.substring(0, current.indexOf(MARKER)) + MARKER + schemas;
+        check(OPEN_API, openApi);
+        check(TYPESCRIPT, TypeScriptTypes.of(openApi));
     }
 
     private static void check(Path file, String generated) throws IOException {
