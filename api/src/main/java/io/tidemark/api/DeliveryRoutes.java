@@ -11,15 +11,7 @@ import io.tidemark.queue.QueueName;
 import java.util.Map;
 
 /** The HTTP operations of a queue's workers. */
-final class DeliveryRoutes {
-    private final HandlerDependencies service;
-    private final boolean isServer;
-
-    /** @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread. */
-    DeliveryRoutes(HandlerDependencies service, boolean isServer) {
-        this.service = service;
-        this.isServer = isServer;
-    }
+record DeliveryRoutes(QueuePoll.Host host) {
 
     Map<String, RouteHandler> byId() {
         return Map.of("receiveDeliveries", this::receive, "acknowledgeDeliveries", this::acknowledge);
@@ -28,8 +20,8 @@ final class DeliveryRoutes {
     private ApiReply receive(ApiRequest request) {
         QueueName queue = QueueRoutes.name(request);
         DeliveryRequest wanted = DeliveryRequest.readReceive(queue, request.text());
-        ApiReply reply = new QueuePoll(service, queue, wanted, request.invocation(), isServer).next();
-        return isServer ? reply : reply.awaitLast();
+        ApiReply reply = new QueuePoll(host, queue, wanted, request.invocation()).next();
+        return host.isServer() ? reply : reply.awaitLast();
     }
 
     private ApiReply acknowledge(ApiRequest request) {
@@ -38,6 +30,6 @@ final class DeliveryRoutes {
         return ApiReply.json(
                 200,
                 DeliveryJson.acknowledged(
-                        HttpErrorConverter.valueOf(service.consumers().queues().acknowledge(queue, all))));
+                        HttpErrorConverter.valueOf(host.queues().acknowledge(queue, all))));
     }
 }

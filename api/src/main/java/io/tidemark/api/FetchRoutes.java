@@ -24,10 +24,13 @@ import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.MultiPartitionFetcher;
 import io.tidemark.log.NewRecordsWatcher;
+import io.tidemark.log.PartitionFetcher;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.wire.OutOfRange;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,22 +43,21 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** HTTP operations that read records: as JSON, as server-sent events, or as batches in Kafka's binary format. */
-final class FetchRoutes {
+/**
+ * HTTP operations that read records: as JSON, as server-sent events, or as batches in Kafka's binary format.
+ *
+ * @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread.
+ */
+record FetchRoutes(
+        PartitionFetcher fetcher,
+        MultiPartitionFetcher multiFetcher,
+        NewRecordsWatcher newRecords,
+        SchemaLookup schemas,
+        Clock clock,
+        boolean isServer) {
     private static final long DEFAULT_MAX_BYTES = 1_048_576;
     private static final Map<String, Long> NAMED_OFFSETS =
             Map.of("earliest", OffsetLookupRoutes.EARLIEST, "latest", OffsetLookupRoutes.LATEST);
-
-    private final HandlerDependencies service;
-    private final boolean isServer;
-
-    /**
-     * @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread and polls.
-     */
-    FetchRoutes(HandlerDependencies service, boolean isServer) {
-        this.isServer = isServer;
-        this.service = service;
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of("fetchRecords", this::fetch);
@@ -66,15 +68,17 @@ final class FetchRoutes {
         long limit = request.query().number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
         if (request.answerType() == MediaType.EVENTS) {
             FirstFetch first = firstFetch(request, Duration.ZERO, limit);
-            return reply(request, first.result(), new RecordEventStream(service, first.request(), form, limit)::send);
+            return reply(
+                    request,
+                    first.result(),
+                    new RecordEventStream(multiFetcher, newRecords, schemas, first.request(), form, limit)::send);
         }
         Duration wait = request.invocation()
                 .capToTimeLeft(Duration.ofMillis(request.query()
                         .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
                         .orElse(0L)));
-        Instant end = service.clock().instant().plus(wait);
-        Supplier<Optional<RecordFilter>> search =
-                () -> RecordSearch.of(request.query(), service.schemas().lookup());
+        Instant end = clock.instant().plus(wait);
+        Supplier<Optional<RecordFilter>> search = () -> RecordSearch.of(request.query(), schemas);
         boolean isSearch = search.get().isPresent();
         LongConsumer searched = isSearch ? request.invocation().beginSearch() : bytes -> {};
         FirstFetch first = firstFetch(request, isServer ? Duration.ZERO : wait, isSearch ? Long.MAX_VALUE : limit);
@@ -83,10 +87,7 @@ final class FetchRoutes {
             searched.accept(fetched.sizeBytes());
             return request.answerType() == MediaType.OCTETS
                     ? binary(fetch, fetched)
-                    : json(
-                            fetched,
-                            FetchedRecordsJson.of(
-                                    fetch, fetched, form, service.schemas().lookup(), limit, search.get()));
+                    : json(fetched, FetchedRecordsJson.of(fetch, fetched, form, schemas, limit, search.get()));
         };
         return isServer ? poll(request, fetch, first.result(), encode, end) : reply(request, first.result(), encode);
     }
@@ -100,16 +101,14 @@ final class FetchRoutes {
             Instant end) {
         return reply(request, result, fetched -> {
             ApiReply reply = encode.apply(fetched);
-            Duration left = Duration.between(service.clock().instant(), end);
+            Duration left = Duration.between(clock.instant(), end);
             if (fetched.nextOffset() != fetch.offset() || left.toMillis() <= 0) {
                 return reply;
             }
-            CompletableFuture<Boolean> change = nextChange(service.log().newRecords(), fetch, fetched, left);
+            CompletableFuture<Boolean> change = nextChange(newRecords, fetch, fetched, left);
             return reply.followedBy(
                     change,
-                    () -> change.join()
-                            ? poll(request, fetch, afterChange(service.log().multiFetcher(), fetch), encode, end)
-                            : reply);
+                    () -> change.join() ? poll(request, fetch, afterChange(multiFetcher, fetch), encode, end) : reply);
         });
     }
 
@@ -144,8 +143,7 @@ final class FetchRoutes {
 
     private ApiReply binary(FetchRequest fetch, FetchedBatches fetched) {
         return BinaryFetchReply.of(fetched)
-                .orElseThrow(() -> new HttpErrorException(FetchTooLargeError.asBatch(
-                        fetch, fetched, service.schemas().lookup())));
+                .orElseThrow(() -> new HttpErrorException(FetchTooLargeError.asBatch(fetch, fetched, schemas)));
     }
 
     private static ApiReply json(FetchedBatches fetched, FetchedRecordsJson records) {
@@ -167,15 +165,14 @@ final class FetchRoutes {
             return fetchAt(fetch.withOffset(resumed.or(() -> request.query().number("offset", 0, Long.MAX_VALUE))
                     .orElseThrow()));
         }
-        FetchedFromTime found =
-                HttpErrorConverter.valueOf(service.log().fetcher().fetchFromTime(time.get(), fetch));
+        FetchedFromTime found = HttpErrorConverter.valueOf(fetcher.fetchFromTime(time.get(), fetch));
         FetchRequest begun = fetch.withOffset(found.offset());
         boolean mustWait = found.batches().nextOffset() == found.offset() && !wait.isZero();
         return mustWait ? fetchAt(begun) : new FirstFetch(begun, found.batches());
     }
 
     private FirstFetch fetchAt(FetchRequest fetch) {
-        return new FirstFetch(fetch, service.log().fetcher().fetch(fetch));
+        return new FirstFetch(fetch, fetcher.fetch(fetch));
     }
 
     private static FetchRequest fetchRequest(ApiRequest request, Duration wait, long limit) {

@@ -19,16 +19,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that read and change the configs of a group. The group needs no members, offsets or queues. */
-final class GroupConfigRoutes {
-    private final GroupStore groups;
-    private final QueueAdmin queues;
-    private final GroupConfigJson resources;
-
-    GroupConfigRoutes(HandlerDependencies service) {
-        this.groups = service.consumers().groups();
-        this.queues = service.consumers().queues().admin();
-        this.resources = new GroupConfigJson(service.clusterId());
-    }
+record GroupConfigRoutes(GroupStore groups, QueueAdmin queues, GroupConfigJson resources) {
 
     Map<String, RouteHandler> byId() {
         return Map.of("listGroupConfigs", this::list, "alterGroupConfigs", this::alter);

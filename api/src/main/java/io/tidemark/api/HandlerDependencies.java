@@ -1,36 +1,25 @@
 package io.tidemark.api;
 
-import io.tidemark.Consumers;
-import io.tidemark.Log;
 import io.tidemark.LogStores;
-import io.tidemark.Operations;
 import io.tidemark.RecordPlugins;
 import io.tidemark.TidemarkServices;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
-import io.tidemark.api.http.ApiRequest;
-import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.invocation.InvocationObserver;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.log.IsolationLevel;
-import io.tidemark.log.ListOffsetsRequest;
-import io.tidemark.log.OffsetLookupResult;
-import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.schemas.registry.SchemaRegistry;
-import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The objects and settings that all handlers share.
+ * The objects and settings from which a host builds its handlers. {@link ApiFactory} gives each route class the ones
+ * that it uses.
  *
  * @param clusterId the id of the cluster in URLs: 1 to 64 letters, digits, '-' or '_'
  * @param clock gives the current time, which becomes the timestamp of records without a timestamp
@@ -85,18 +74,6 @@ public record HandlerDependencies(
         return new HandlerDependencies(new TidemarkServices(stores, settings, plugins), schemas, clusterId, clock);
     }
 
-    public Log log() {
-        return services.log();
-    }
-
-    public Consumers consumers() {
-        return services.consumers();
-    }
-
-    public Operations operations() {
-        return services.operations();
-    }
-
     public HandlerDependencies withInvocations(InvocationRunner runner, Duration newMaintenanceMargin) {
         return new HandlerDependencies(
                 services, schemas, clusterId, clock, runner, newMaintenanceMargin, delivery, readWidth);
@@ -111,42 +88,6 @@ public record HandlerDependencies(
     public HandlerDependencies withReadWidth(ReadWidth width) {
         return new HandlerDependencies(
                 services, schemas, clusterId, clock, invocations, maintenanceMargin, delivery, width);
-    }
-
-    /**
-     * Looks up an offset in one partition, like Kafka's ListOffsets.
-     *
-     * @param target epoch milliseconds, or a special ListOffsets timestamp such as -1 (latest)
-     * @throws io.tidemark.api.http.HttpErrorException if the partition does not exist
-     */
-    OffsetLookupResult lookUp(
-            TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
-        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
-        return HttpErrorConverter.valueOf(log().lookups()
-                .list(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
-                .get(0));
-    }
-
-    /**
-     * Returns the topic that is named in the path of the request.
-     *
-     * @throws io.tidemark.api.http.HttpErrorException if the topic does not exist
-     */
-    Topic topic(ApiRequest request) {
-        return HttpErrorConverter.valueOf(log().topics().describe(request.topic()));
-    }
-
-    List<Long> highWatermarksOf(Topic topic) {
-        return offsetsOf(topic).stream()
-                .map(each -> each.offsets().highWatermark())
-                .toList();
-    }
-
-    /** Returns where each partition of a topic begins and ends. */
-    List<PartitionOffsetsAndSize> offsetsOf(Topic topic) {
-        return log().partitions().status(topic.namedPartitions()).stream()
-                .map(HttpErrorConverter::valueOf)
-                .toList();
     }
 
     /** Returns the pools that limit the memory of the log and of the routes. */

@@ -25,18 +25,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** The HTTP operation that counts the records of a topic in buckets of time. */
-final class HistogramRoutes {
+record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitReplies splitReplies) {
     private static final long DEFAULT_BUCKETS = 40;
-
-    private final TimeRangeService ranges;
-    private final SchemaLookup schemas;
-    private final SplitReplies splitReplies;
-
-    HistogramRoutes(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.log().ranges();
-        this.schemas = service.schemas().lookup();
-        this.splitReplies = new SplitReplies(service, isServer);
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of("getHistogram", this::histogram);

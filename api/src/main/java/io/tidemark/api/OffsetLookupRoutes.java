@@ -1,7 +1,9 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.RouteHandler;
@@ -10,6 +12,8 @@ import io.tidemark.api.json.PartitionOffsetsJson;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.OffsetLookupResult;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -17,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** HTTP operations that look up offsets: earliest, latest, or by timestamp. */
-final class OffsetLookupRoutes {
+record OffsetLookupRoutes(ListOffsetsService lookups, TopicAdmin topics, String clusterId) {
     static final long LATEST = -1;
     static final long EARLIEST = -2;
     private static final String BOTH = "earliest_and_latest";
@@ -45,12 +49,6 @@ final class OffsetLookupRoutes {
             "earliest_pending_upload",
             -6L);
 
-    private final HandlerDependencies service;
-
-    OffsetLookupRoutes(HandlerDependencies service) {
-        this.service = service;
-    }
-
     Map<String, RouteHandler> byId() {
         return Map.of(
                 "getPartitionOffset",
@@ -71,24 +69,31 @@ final class OffsetLookupRoutes {
         if (query.required("offset_type").equalsIgnoreCase(BOTH)) {
             return both(partition, isolation);
         }
-        OffsetLookupResult listed = service.lookUp(partition, target, isolation, includeTimestamps);
+        OffsetLookupResult listed = lookUp(partition, target, isolation, includeTimestamps);
         return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed));
     }
 
     /** Returns the earliest and the latest offset of a partition, in the JSON format of Confluent's REST v3. */
     private ApiReply both(TopicPartition partition, IsolationLevel isolation) {
-        OffsetLookupResult earliest = service.lookUp(partition, EARLIEST, isolation, false);
-        OffsetLookupResult latest = service.lookUp(partition, LATEST, isolation, false);
-        return ApiReply.json(
-                200, PartitionOffsetsJson.earliestAndLatest(service.clusterId(), partition, earliest, latest));
+        OffsetLookupResult earliest = lookUp(partition, EARLIEST, isolation, false);
+        OffsetLookupResult latest = lookUp(partition, LATEST, isolation, false);
+        return ApiReply.json(200, PartitionOffsetsJson.earliestAndLatest(clusterId, partition, earliest, latest));
+    }
+
+    /** @param target epoch milliseconds, or a special ListOffsets timestamp such as -1 (latest) */
+    private OffsetLookupResult lookUp(
+            TopicPartition partition, long target, IsolationLevel isolation, boolean includeTimestamps) {
+        ListOffsetsRequest.OffsetQuery entry = new ListOffsetsRequest.OffsetQuery(partition, target, Optional.empty());
+        return HttpErrorConverter.valueOf(
+                lookups.list(new ListOffsetsRequest(isolation, includeTimestamps, List.of(entry)))
+                        .get(0));
     }
 
     private ApiReply listOffsets(ApiRequest request, Optional<String> topicOfPath) {
         ListOffsetsJson body = ListOffsetsJson.read(request.text(), topicOfPath, request.permissions());
-        List<ResultOrError<OffsetLookupResult>> answers =
-                service.log().lookups().listAllowingDuplicates(body.toRequest());
+        List<ResultOrError<OffsetLookupResult>> answers = lookups.listAllowingDuplicates(body.toRequest());
         if (topicOfPath.isPresent() && answers.stream().allMatch(ResultOrError.Failure.class::isInstance)) {
-            var _ = service.topic(request); // An unknown topic gets status 404, as on each route below a topic.
+            var _ = request.topicIn(topics); // An unknown topic gets status 404, as on each route below a topic.
         }
         request.invocation().addErrors(answers);
         return ApiReply.json(200, body.results(answers));

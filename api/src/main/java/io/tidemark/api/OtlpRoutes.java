@@ -19,25 +19,18 @@ import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
 import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicConfig;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The HTTP operation that appends the log records of an OTLP request to one partition, in their order. */
-final class OtlpRoutes {
+record OtlpRoutes(RecordAppender appender, Clock clock) {
     /** Each record has a copy of its resource. Only so many bytes of these copies are in memory at a time. */
     private static final int CHUNK_BYTES = 4 << 20;
 
     private static final int TOO_LARGE = 413;
-
-    private final HandlerDependencies service;
-    private final RecordAppender appender;
-
-    OtlpRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.appender = new RecordAppender(service);
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of("produceOtlpLogs", request -> new Export(request).run());
@@ -80,7 +73,7 @@ final class OtlpRoutes {
         }
 
         private List<RecordWithPartition> records(List<Log> chunk, TopicConfig config) {
-            long arrivalMs = service.clock().millis();
+            long arrivalMs = clock.millis();
             LogTimes times = new LogTimes(config, arrivalMs);
             Optional<Integer> partition = results.stream()
                     .findFirst()

@@ -1,6 +1,7 @@
 package io.tidemark.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -21,6 +22,7 @@ import io.tidemark.schemas.record.RecordEncoder;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaDefinition;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.schemas.registry.SubjectReader;
 import io.tidemark.topic.TopicName;
 import java.util.HashMap;
@@ -39,7 +41,8 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     /** So much growth is not counted. The number of threads limits it. */
     private static final int FREE_GROWTH_BYTES = 16 << 10;
 
-    private final HandlerDependencies service;
+    private final SchemaRegistry schemas;
+    private final TopicAdmin topics;
     private final ApiRequest request;
     private final boolean isServer;
     private final Map<SchemaChoice, Chosen> chosen = new HashMap<>();
@@ -48,8 +51,9 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
 
     private record Chosen(int id, RecordEncoder encoder, ObjectNode description) {}
 
-    ProduceEncoder(HandlerDependencies service, ApiRequest request, boolean isServer) {
-        this.service = service;
+    ProduceEncoder(SchemaRegistry schemas, TopicAdmin topics, ApiRequest request, boolean isServer) {
+        this.schemas = schemas;
+        this.topics = topics;
         this.request = request;
         this.isServer = isServer;
     }
@@ -89,7 +93,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     }
 
     private Chosen choose(SchemaChoice choice, String where) {
-        SchemaLookup lookup = service.schemas().lookup();
+        SchemaLookup lookup = schemas.lookup();
         ObjectNode description = StrictJsonMapper.object();
         int id;
         if (choice.id().isPresent() && choice.subject().isEmpty()) {
@@ -112,15 +116,14 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     }
 
     private RegisteredSchema byId(int id) {
-        return service.schemas()
-                .lookup()
+        return schemas.lookup()
                 .byId(id)
                 .orElseThrow(() -> SchemaError.NO_SCHEMA.exception("There is no schema with the id " + id + "."));
     }
 
     private SubjectVersion find(String name, SchemaChoice choice) {
         new SubjectRights(request.permissions()).requireRead(name);
-        Subject subject = service.schemas().subjects().existing(name, /* includeDeleted= */ false);
+        Subject subject = schemas.subjects().existing(name, /* includeDeleted= */ false);
         if (choice.id().isEmpty()) {
             return SubjectReader.version(
                     subject, choice.version().orElse(SchemaDefinition.LATEST), /* includeDeleted= */ false);
@@ -141,11 +144,10 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         }
         new SubjectRights(request.permissions()).requireRegister(subject);
         // A mistyped topic must not leave a subject behind.
-        HttpErrorConverter.valueOf(service.log().topics().find(topic, List.of()));
+        HttpErrorConverter.valueOf(topics.find(topic, List.of()));
         SchemaDefinition definition =
                 new SchemaDefinition(choice.type().orElseThrow(), choice.text().orElseThrow(), List.of());
-        return LoggedRegistration.run(
-                service.schemas(), request, subject, registrar -> registrar.register(subject, definition));
+        return LoggedRegistration.run(schemas, request, subject, registrar -> registrar.register(subject, definition));
     }
 
     private void grow(long bytes) {

@@ -14,7 +14,10 @@ import io.tidemark.api.json.ProduceRequestJson;
 import io.tidemark.api.json.ProduceResults;
 import io.tidemark.api.json.WriteConditionJson;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.partition.TailWriter;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.BatchProduceService;
+import io.tidemark.produce.ConditionalProduceService;
 import io.tidemark.produce.ConditionalWriteOutcome;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -25,29 +28,28 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.wire.ProducedBatch;
+import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that append records, which are sent as JSON or as a batch of Kafka. */
-final class ProduceRoutes {
+record ProduceRoutes(
+        RecordAppender appender,
+        ConditionalProduceService conditionalWrites,
+        BatchProduceService batchWrites,
+        TailWriter tails,
+        Function<ApiRequest, ProduceEncoder> encoders,
+        Clock clock,
+        String clusterId) {
     private static final int MULTI_STATUS = 207;
     private static final int UNAVAILABLE = 503;
     private static final long NO_APPEND_TIME = -1;
-
-    private final HandlerDependencies service;
-    private final RecordAppender appender;
-    private final boolean isServer;
-
-    ProduceRoutes(HandlerDependencies service, boolean isServer) {
-        this.isServer = isServer;
-        this.service = service;
-        this.appender = new RecordAppender(service);
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -58,9 +60,8 @@ final class ProduceRoutes {
 
     private ApiReply records(ApiRequest request) {
         TopicName topic = request.topic();
-        try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
-            ProduceRequestJson body =
-                    ProduceRequestJson.readStream(request, service.clock().millis(), encoder);
+        try (ProduceEncoder encoder = encoders.apply(request)) {
+            ProduceRequestJson body = ProduceRequestJson.readStream(request, clock.millis(), encoder);
             ProduceResults results = append(request, body, OnInvalid.APPEND_NOTHING);
             appender.count(request.invocation(), results);
             int status = results.error().map(HttpError::status).orElse(200);
@@ -69,9 +70,8 @@ final class ProduceRoutes {
     }
 
     private ApiReply recordsBatch(ApiRequest request) {
-        try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
-            ProduceRequestJson body =
-                    ProduceRequestJson.readBatch(request, service.clock().millis(), encoder);
+        try (ProduceEncoder encoder = encoders.apply(request)) {
+            ProduceRequestJson body = ProduceRequestJson.readBatch(request, clock.millis(), encoder);
             if (body.condition().isPresent()) {
                 return conditionalBatch(request, body, body.condition().get());
             }
@@ -88,7 +88,7 @@ final class ProduceRoutes {
         ConditionalWriteOutcome outcome = own instanceof ResultOrError.Failure<ProduceRecordsRequest> refused
                 ? new ConditionalWriteOutcome.Results(
                         Collections.nCopies(body.records().size(), ResultOrError.failure(refused.details())))
-                : service.log().conditionalWrites().produce(HttpErrorConverter.valueOf(own), condition, searched);
+                : conditionalWrites.produce(HttpErrorConverter.valueOf(own), condition, searched);
         if (outcome instanceof ConditionalWriteOutcome.Unmet unmet) {
             return WriteConditionJson.reply(unmet);
         }
@@ -124,7 +124,7 @@ final class ProduceRoutes {
 
     private ProduceReplyJson replyJson(TopicName topic, ProduceResults results) {
         return new ProduceReplyJson(
-                service.clusterId(),
+                clusterId,
                 topic,
                 results,
                 results.storedCount() > 0 ? appender.retentionWarning(topic) : timestampMs -> Optional.empty());
@@ -136,13 +136,12 @@ final class ProduceRoutes {
         Optional<String> transactionalId = IdempotenceAndTransactionFields.transactionalId(request);
         RecordAppender.requireWrite(request, transactionalId);
         FunctionInvocation invocation = request.invocation();
-        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(service.log()
-                .batchWrites()
+        BatchAppendResult produced = HttpErrorConverter.valueOfProduce(batchWrites
                 .produce(new ProduceRequest(
                         transactionalId, List.of(new PartitionBatch(partition, request.body())), invocation.deadline()))
                 .get(0));
         invocation.add(InvocationMetric.RECORDS, produced.lastOffset() - produced.baseOffset() + 1);
-        invocation.add(InvocationMetric.SEAL_LAG, service.log().tails().takeLongestTail());
+        invocation.add(InvocationMetric.SEAL_LAG, tails.takeLongestTail());
         long newestMs = produced.logAppendTimeMs()
                 .orElseGet(() -> request.body().asByteBuffer().getLong(StoredBatch.MAX_TIMESTAMP_POSITION));
         return ApiReply.json(

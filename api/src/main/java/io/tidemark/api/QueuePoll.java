@@ -7,10 +7,13 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.DeliveryJson;
 import io.tidemark.api.json.DeliveryRequest;
 import io.tidemark.api.json.RangePageJson;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueService;
 import io.tidemark.queue.Received;
+import io.tidemark.schemas.registry.SchemaLookup;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,10 +29,10 @@ import java.util.concurrent.TimeUnit;
  * at once. A server may hold thousands of these, so a waiting one keeps nothing of the request's body.
  */
 final class QueuePoll {
-    private final HandlerDependencies service;
+    private final Host host;
     private final QueueName queue;
     private final FunctionInvocation invocation;
-    private final boolean isServer;
+
     private final Instant end;
     private final List<Acknowledgement.Result> results = new ArrayList<>();
     private DeliveryRequest request;
@@ -39,26 +42,29 @@ final class QueuePoll {
 
     private boolean wasWoken;
 
-    /** @param isServer whether new records can end a pause */
-    QueuePoll(
-            HandlerDependencies service,
-            QueueName queue,
-            DeliveryRequest request,
-            FunctionInvocation invocation,
-            boolean isServer) {
-        this.service = service;
+    /**
+     * What all polls of a process share.
+     *
+     * @param isServer whether the host does the waiting, so that new records can end a pause. Otherwise a poll holds its
+     *     thread.
+     */
+    record Host(
+            QueueService queues, NewRecordsWatcher newRecords, SchemaLookup schemas, Clock clock, boolean isServer) {}
+
+    QueuePoll(Host host, QueueName queue, DeliveryRequest request, FunctionInvocation invocation) {
+        this.host = host;
         this.queue = queue;
         this.request = request;
         this.invocation = invocation;
-        this.isServer = isServer;
+
         this.leftMs = invocation.capToTimeLeft(request.maxWait()).toMillis();
-        this.end = service.clock().instant().plusMillis(leftMs);
+        this.end = host.clock().instant().plusMillis(leftMs);
     }
 
     /** Tries once. If that gives no records and time is left, the reply is followed by that of the next try. */
     ApiReply next() {
-        RangePageJson json = new RangePageJson(request.form(), service.schemas().lookup());
-        QueueService queues = service.consumers().queues();
+        RangePageJson json = new RangePageJson(request.form(), host.schemas());
+        QueueService queues = host.queues();
         Duration quotaPause = invocation.takeTurn();
         Received received = HttpErrorConverter.valueOf(
                 quotaPause.isZero()
@@ -77,8 +83,7 @@ final class QueuePoll {
         Received answer = new Received(
                 received.records(), results, retryAfter, received.isFull(), Map.of(), received.isBackoffUnset());
         ApiReply reply = ApiReply.json(200, DeliveryJson.received(queue, answer, json));
-        leftMs = Math.min(
-                leftMs, Duration.between(service.clock().instant(), end).toMillis());
+        leftMs = Math.min(leftMs, Duration.between(host.clock().instant(), end).toMillis());
         if (!received.records().isEmpty() || leftMs <= 0) {
             return reply;
         }
@@ -94,8 +99,6 @@ final class QueuePoll {
 
     /** A record wakes all workers, and one gets it. The others then keep their pause, which bounds their reads. */
     private CompletableFuture<Boolean> nextChange(Received empty) {
-        return isServer && !wasWoken
-                ? service.log().newRecords().nextChange(empty.watched())
-                : new CompletableFuture<>();
+        return host.isServer() && !wasWoken ? host.newRecords().nextChange(empty.watched()) : new CompletableFuture<>();
     }
 }

@@ -1,7 +1,9 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.GroupStore;
 import io.tidemark.api.delivery.QueueFunctionJson;
 import io.tidemark.api.delivery.QueueFunctionJson.Sight;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.delivery.SubscriptionJson;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
@@ -30,6 +32,7 @@ import io.tidemark.wire.Move;
 import io.tidemark.wire.NewQueueFunction;
 import io.tidemark.wire.QueueData;
 import io.tidemark.wire.QueueFunctionData;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -42,21 +45,15 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that manage queues. {@link DeliveryRoutes} has those of their workers. */
-final class QueueRoutes {
+record QueueRoutes(
+        QueueAdmin queues,
+        QueueFunctionService functions,
+        GroupStore groups,
+        SubscriberInvocationConfig delivery,
+        Clock clock,
+        QueueJson resources) {
     /** Each queue of a list costs a read of its topic. */
     private static final int PAGE_SIZE = 100;
-
-    private final HandlerDependencies service;
-    private final QueueAdmin queues;
-    private final QueueFunctionService functions;
-    private final QueueJson resources;
-
-    QueueRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.queues = service.consumers().queues().admin();
-        this.functions = service.consumers().queueFunctions();
-        this.resources = new QueueJson(service.clusterId());
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -149,7 +146,7 @@ final class QueueRoutes {
                     .toList()
                     .forEach(all::add);
         }
-        GroupConfig config = service.consumers().groups().fresh(group).config();
+        GroupConfig config = groups.fresh(group).config();
         List<TopicConfigChange> missing = config.notSetAmong(all);
         if (wanted.hasDeadLetters() && !config.isSet(GroupConfigKey.DEAD_LETTER_TOPIC)) {
             TopicName topic = GroupConfig.deadLetterTopicIn(missing)
@@ -185,12 +182,12 @@ final class QueueRoutes {
     private ApiReply putFunction(ApiRequest request) {
         NewQueueFunction wanted = RequestBinder.read(request.text(), NewQueueFunction.class);
         QueueFunction.Settings settings = QueueFunctionJson.settings(wanted);
-        service.delivery().refusal().apply(settings.function()).ifPresent(refusal -> {
+        delivery.refusal().apply(settings.function()).ifPresent(refusal -> {
             throw HttpErrorException.badRequest(refusal);
         });
         request.describeChange(Change.of("target", QueueFunctionJson.logged(settings)));
         boolean isNew = HttpErrorConverter.valueOf(
-                functions.put(name(request), settings, service.delivery().maxPartitions(), wanted.startPaused()));
+                functions.put(name(request), settings, delivery.maxPartitions(), wanted.startPaused()));
         return reply(isNew ? 201 : 200, request, HttpErrorConverter.valueOf(queues.describe(name(request))));
     }
 
@@ -231,11 +228,8 @@ final class QueueRoutes {
                 .filter(topic -> request.permissions().maySeeTopic(topic.value()))
                 .flatMap(topic -> queues.countLetters(queue.name(), topic));
         Optional<QueueFunctionData> function = HttpErrorConverter.valueOf(functions.find(queue.name()))
-                .map(found -> QueueFunctionJson.write(
-                        found,
-                        functions.redriveLag(found),
-                        sight(request),
-                        service.clock().millis()));
+                .map(found ->
+                        QueueFunctionJson.write(found, functions.redriveLag(found), sight(request), clock.millis()));
         return resources.queue(queue, ages, deadLetters, function, moves);
     }
 

@@ -2,9 +2,11 @@ package io.tidemark.api;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.range.Uncompared;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,7 +20,8 @@ import java.util.function.Supplier;
  * Each reply is a complete answer, which a server that stops can send at once. Only one thread uses it at a time.
  */
 final class RangePoll {
-    private final HandlerDependencies service;
+    private final NewRecordsWatcher newRecords;
+    private final Clock clock;
     private final RangeSelection selection;
     private final FunctionInvocation invocation;
     private final boolean isServer;
@@ -47,20 +50,22 @@ final class RangePoll {
      * @param pages reads the page of a token
      */
     RangePoll(
-            HandlerDependencies service,
+            NewRecordsWatcher newRecords,
+            Clock clock,
             RangeSelection selection,
             FunctionInvocation invocation,
             boolean isServer,
             Duration maxWait,
             Function<Optional<String>, Answer> pages) {
-        this.service = service;
+        this.newRecords = newRecords;
+        this.clock = clock;
         this.selection = selection;
         this.invocation = invocation;
         this.isServer = isServer;
         this.pages = pages;
         this.maxWait = maxWait;
         this.leftMs = invocation.capToTimeLeft(maxWait).toMillis();
-        this.end = service.clock().instant().plusMillis(leftMs);
+        this.end = clock.instant().plusMillis(leftMs);
     }
 
     /** Tries once. If the reader has caught up and time is left, the reply is followed by that of the next try. */
@@ -87,8 +92,7 @@ final class RangePoll {
                         start,
                         uncompared,
                         page.readBytes()));
-        leftMs = Math.min(
-                leftMs, Duration.between(service.clock().instant(), end).toMillis());
+        leftMs = Math.min(leftMs, Duration.between(clock.instant(), end).toMillis());
         if (pauseMs == 0 || !page.lost().isEmpty() || leftMs <= 0) {
             return reply;
         }
@@ -110,8 +114,7 @@ final class RangePoll {
     }
 
     private ApiReply untilGrowth(RangePage page, ApiReply reply) {
-        CompletableFuture<Boolean> growth = RangeEventStream.growth(
-                        service.log().newRecords(), selection, page.caughtUp())
+        CompletableFuture<Boolean> growth = RangeEventStream.growth(newRecords, selection, page.caughtUp())
                 .completeOnTimeout(false, leftMs, TimeUnit.MILLISECONDS);
         return reply.followedBy(growth, () -> {
             wasWoken = growth.join();

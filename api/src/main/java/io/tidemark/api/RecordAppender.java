@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
@@ -8,8 +9,11 @@ import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.ProduceResults;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.log.UserIdempotencyKeys;
+import io.tidemark.partition.TailWriter;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.produce.RecordProduceService;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
 import io.tidemark.produce.RetentionWarnings;
 import io.tidemark.store.StoreUnavailableException;
@@ -17,6 +21,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import java.lang.System.Logger.Level;
+import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -25,19 +30,17 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Appends the records of an HTTP request on behalf of its caller. All routes that take single records use it. */
-final class RecordAppender {
+record RecordAppender(
+        RecordProduceService recordWrites,
+        TopicAdmin topics,
+        UserIdempotencyKeys userKeys,
+        TailWriter tails,
+        Clock clock) {
     private static final System.Logger LOG = System.getLogger(RecordAppender.class.getName());
-
-    private final HandlerDependencies service;
-
-    RecordAppender(HandlerDependencies service) {
-        this.service = service;
-    }
 
     /** @throws HttpErrorException 404 if the topic does not exist */
     TopicConfig config(TopicName topic) {
-        return HttpErrorConverter.valueOf(service.log().topics().find(topic, List.of()))
-                .config();
+        return HttpErrorConverter.valueOf(topics.find(topic, List.of())).config();
     }
 
     ProduceResults append(ApiRequest request, ProduceRecordsRequest records, OnInvalid onInvalid) {
@@ -45,8 +48,7 @@ final class RecordAppender {
         List<ResultOrError<RecordAppendResult>> answers = switch (forCaller(request, records)) {
             case ResultOrError.Failure<ProduceRecordsRequest> refused ->
                 Collections.nCopies(records.records().size(), ResultOrError.failure(refused.details()));
-            case ResultOrError.Success<ProduceRecordsRequest> own ->
-                service.log().recordWrites().produce(own.value(), onInvalid);
+            case ResultOrError.Success<ProduceRecordsRequest> own -> recordWrites.produce(own.value(), onInvalid);
         };
         boolean isIdempotent =
                 records.idempotencyKey().isPresent() || records.producer().isPresent();
@@ -57,7 +59,7 @@ final class RecordAppender {
     ResultOrError<ProduceRecordsRequest> forCaller(ApiRequest request, ProduceRecordsRequest records) {
         ProduceRecordsRequest limited = records.within(request.invocation().deadline());
         Caller caller = request.invocation().context().caller();
-        return caller.hasLogin() ? service.log().userKeys().forUser(caller.name(), limited) : ResultOrError.of(limited);
+        return caller.hasLogin() ? userKeys.forUser(caller.name(), limited) : ResultOrError.of(limited);
     }
 
     /** Adds the results to the metrics, for a route that reports the error of each record. */
@@ -69,14 +71,14 @@ final class RecordAppender {
     /** Adds the results to the metrics, for a route that throws its error. That is counted where it is caught. */
     void countStored(FunctionInvocation invocation, ProduceResults results) {
         invocation.add(InvocationMetric.RECORDS, results.storedCount());
-        invocation.add(InvocationMetric.SEAL_LAG, service.log().tails().takeLongestTail());
+        invocation.add(InvocationMetric.SEAL_LAG, tails.takeLongestTail());
     }
 
     /** Call this after an append, which has left the topic in the cache. */
     LongFunction<Optional<String>> retentionWarning(TopicName name) {
-        long nowMs = service.clock().millis();
+        long nowMs = clock.millis();
         try {
-            if (service.log().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
+            if (topics.find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
                 return timestampMs -> RetentionWarnings.forTimestamp(topic.value(), timestampMs, nowMs);
             }
         } catch (StoreUnavailableException e) {

@@ -28,10 +28,16 @@ final class RecordEventStream {
     private long recordsLeft;
     private boolean isWaiting;
 
-    RecordEventStream(HandlerDependencies service, FetchRequest first, RecordJson form, long limit) {
-        this.newRecords = service.log().newRecords();
-        this.fetcher = service.log().multiFetcher();
-        this.schemas = service.schemas().lookup();
+    RecordEventStream(
+            MultiPartitionFetcher fetcher,
+            NewRecordsWatcher newRecords,
+            SchemaLookup schemas,
+            FetchRequest first,
+            RecordJson form,
+            long limit) {
+        this.newRecords = newRecords;
+        this.fetcher = fetcher;
+        this.schemas = schemas;
         this.fetch = first;
         this.form = form;
         this.recordsLeft = limit;

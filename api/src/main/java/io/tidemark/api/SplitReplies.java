@@ -25,10 +25,11 @@ final class SplitReplies {
     private final boolean isServer;
     private final ReadWidth width;
 
-    SplitReplies(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.log().ranges();
+    /** @param functionWidth applies unless the host is a server */
+    SplitReplies(TimeRangeService ranges, ReadWidth functionWidth, boolean isServer) {
+        this.ranges = ranges;
         this.isServer = isServer;
-        this.width = isServer ? () -> MAX_PARALLEL_ON_A_SERVER : service.readWidth();
+        this.width = isServer ? () -> MAX_PARALLEL_ON_A_SERVER : functionWidth;
     }
 
     ApiReply plan(ApiRequest request, QueryParameters parameters, RangeQuery query, SplitPlan.Limits limits) {

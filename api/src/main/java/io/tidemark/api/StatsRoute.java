@@ -26,19 +26,9 @@ import java.time.ZoneId;
 import java.util.Optional;
 
 /** Handles a read with the parameter {@code stats}, whose pages have rows of groups in place of records. */
-final class StatsRoute {
+record StatsRoute(TimeRangeService ranges, SchemaLookup schemas, SplitReplies splitReplies) {
     private static final int MAX_ROWS_BYTES =
             HttpLimits.MAX_CARRIED_BYTES - RangePageJson.MAX_PROGRESS_BYTES - RangePageJson.MAX_HELD_BACK_BYTES;
-
-    private final TimeRangeService ranges;
-    private final SchemaLookup schemas;
-    private final SplitReplies splitReplies;
-
-    StatsRoute(HandlerDependencies service, boolean isServer) {
-        this.ranges = service.log().ranges();
-        this.schemas = service.schemas().lookup();
-        this.splitReplies = new SplitReplies(service, isServer);
-    }
 
     ApiReply handle(ApiRequest request, QueryParameters parameters) {
         JsonFieldReader json = json(parameters);

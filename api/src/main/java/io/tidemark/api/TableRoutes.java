@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -7,35 +8,16 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.TableJson;
-import io.tidemark.common.Bytes;
-import io.tidemark.common.KafkaError;
-import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableStatus;
-import io.tidemark.topic.StoredTable;
-import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
-import io.tidemark.wire.TableErasure;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that show, repair and drop the Iceberg tables of topics. */
-final class TableRoutes {
-    private static final String NO_RUN = "No run that can erase rows has reported on it. Wait for the next run. On AWS,"
-            + " check that tables.s3_key names the package of this release.";
-
-    private final HandlerDependencies service;
-    private final TableAdmin tables;
-    private final TableJson json;
-
-    TableRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.tables = service.operations().tableAdmin();
-        this.json = new TableJson(service.clusterId());
-    }
+record TableRoutes(TableAdmin tables, TopicAdmin topics, TableJson json) {
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -67,33 +49,11 @@ final class TableRoutes {
         return ApiReply.noContent();
     }
 
-    /** Stores the request also if the rows stay for now, so that they go once the user has removed the cause. */
-    ApiReply erase(ApiRequest request, Bytes key, List<String> origins) {
-        // The table of a deleted topic can have letters of other topics too.
-        Optional<Topic> topic = origins.isEmpty()
-                ? Optional.of(service.topic(request))
-                : service.log().topics().describe(request.topic()).toOptional();
-        List<Long> ends = topic.map(service::highWatermarksOf).orElse(List.of());
-        Optional<StoredTable> table = Optional.empty();
-        for (String origin : origins.isEmpty() ? List.of("") : origins) {
-            table = tables.erase(request.topic(), topic, key, origin, ends);
-        }
-        table.map(StoredTable::progress)
-                .flatMap(last -> last.obstacle().isEmpty()
-                        ? last.error().or(() -> Optional.of(NO_RUN))
-                        : last.obstacle().filter(text -> !text.isEmpty()).or(last::error))
-                .ifPresent(reason -> {
-                    throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
-                            KafkaError.POLICY_VIOLATION, "The table keeps the rows of the key for now. " + reason)));
-                });
-        return ApiReply.json(200, new TableErasure(table.isPresent()));
-    }
-
     /** If the topic does not exist either, throws that error. */
     private HttpErrorException noTable(ApiRequest request) {
         return new HttpErrorException(new HttpError(
                 40407,
-                "The topic " + service.topic(request).name() + " has no table. To get one, set the config "
+                "The topic " + request.topicIn(topics).name() + " has no table. To get one, set the config "
                         + TopicConfig.TABLE_ENABLE + " to true."));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -15,6 +16,7 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
@@ -24,6 +26,7 @@ import io.tidemark.range.TimeRangeService;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.topic.Topic;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,30 +34,24 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** HTTP operations that read the records of a topic between two times. */
-final class TimeRangeRoutes {
+/**
+ * HTTP operations that read the records of a topic between two times.
+ *
+ * @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread.
+ */
+record TimeRangeRoutes(
+        TimeRangeService ranges,
+        TopicAdmin topics,
+        NewRecordsWatcher newRecords,
+        SchemaLookup schemas,
+        SplitReplies splitReplies,
+        Clock clock,
+        boolean isServer) {
     /** A request that waits keeps its parameters. A URL cannot be longer either. */
     private static final int MAX_WAITING_BODY_BYTES = 64 << 10;
 
     private static final Map<String, RangeQuery.Order> ORDERS = Map.of(
             "time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION, "newest", RangeQuery.Order.NEWEST);
-
-    private final HandlerDependencies service;
-    private final TimeRangeService ranges;
-    private final SchemaLookup schemas;
-    private final boolean isServer;
-    private final SplitReplies splitReplies;
-    private final StatsRoute stats;
-
-    /** @param isServer whether a long poll leaves the waiting to its host. Otherwise it holds its thread. */
-    TimeRangeRoutes(HandlerDependencies service, boolean isServer) {
-        this.service = service;
-        this.ranges = service.log().ranges();
-        this.schemas = service.schemas().lookup();
-        this.isServer = isServer;
-        this.splitReplies = new SplitReplies(service, isServer);
-        this.stats = new StatsRoute(service, isServer);
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -70,7 +67,7 @@ final class TimeRangeRoutes {
 
     private ApiReply read(ApiRequest request, QueryParameters parameters) {
         if (parameters.text("stats").isPresent()) {
-            return stats.handle(request, parameters);
+            return new StatsRoute(ranges, schemas, splitReplies).handle(request, parameters);
         }
         return RangeParameters.atLevel(
                 request, parameters, Optional.empty(), selection -> read(request, parameters, selection));
@@ -112,7 +109,7 @@ final class TimeRangeRoutes {
         if (isStream) {
             return new RangeEventStream(
                             ranges,
-                            service.log().newRecords(),
+                            newRecords,
                             queries,
                             limit,
                             pageBytes,
@@ -123,7 +120,7 @@ final class TimeRangeRoutes {
                             .or(() -> token));
         }
         boolean isBinary = request.answerType() == MediaType.OCTETS;
-        ApiReply reply = new RangePoll(service, selection, invocation, isServer, maxWait, next -> {
+        ApiReply reply = new RangePoll(newRecords, clock, selection, invocation, isServer, maxWait, next -> {
                     RangePageJson json = new RangePageJson(form, schemas);
                     PageFields fields = new PageFields(form, new RecordDecoder(schemas));
                     PageLimits limits = isBinary
@@ -151,7 +148,7 @@ final class TimeRangeRoutes {
 
     /** The read has just put the topic into the cache. */
     private boolean isCompacted(RangeSelection selection) {
-        return service.log().topics().find(selection.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
+        return topics.find(selection.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
                 && topic.value().config().isCompacted();
     }
 

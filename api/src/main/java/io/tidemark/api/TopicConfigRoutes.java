@@ -13,6 +13,8 @@ import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.common.ResultOrError;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
+import io.tidemark.table.TableAdmin;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.wire.ConfigValue;
@@ -22,16 +24,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** HTTP operations that read and change the configs of a topic. */
-final class TopicConfigRoutes {
+record TopicConfigRoutes(
+        TopicAdmin topics, PartitionOffsetsAndSizeReader partitions, TableAdmin tables, TopicReplyJson resources) {
     private static final String NAME = "name";
-
-    private final HandlerDependencies service;
-    private final TopicReplyJson resources;
-
-    TopicConfigRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.resources = new TopicReplyJson(service.clusterId());
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -43,11 +38,11 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply list(ApiRequest request) {
-        return ApiReply.json(200, resources.configs(service.topic(request)));
+        return ApiReply.json(200, resources.configs(request.topicIn(topics)));
     }
 
     private ApiReply get(ApiRequest request) {
-        Topic topic = service.topic(request);
+        Topic topic = request.topicIn(topics);
         String name = request.variable(NAME);
         return topic.config()
                 .described(name)
@@ -72,15 +67,11 @@ final class TopicConfigRoutes {
                 topic -> topic.config().altered(changes).map(after -> {
                     alteration
                             .allow()
-                            .ifPresent(allowed -> new TopicChangeJudge(
-                                            service.operations().tableAdmin(),
-                                            service.log().partitions(),
-                                            topic,
-                                            allowed)
-                                    .checkConfigs(after));
+                            .ifPresent(allowed ->
+                                    new TopicChangeJudge(tables, partitions, topic, allowed).checkConfigs(after));
                     return changes;
                 });
-        TopicAdmin topics = service.log().topics();
+
         if (alteration.validateOnly()) {
             request.changesNothing();
             HttpErrorConverter.valueOf(topics.validateConfigs(request.topic(), changes)
@@ -95,7 +86,7 @@ final class TopicConfigRoutes {
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
         request.describeChange(logged(changes));
-        HttpErrorConverter.valueOf(service.log().topics().alterConfigs(request.topic(), changes));
+        HttpErrorConverter.valueOf(topics.alterConfigs(request.topic(), changes));
         return ApiReply.noContent();
     }
 

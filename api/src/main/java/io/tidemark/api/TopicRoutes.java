@@ -12,45 +12,41 @@ import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.DeleteRecordsJson;
-import io.tidemark.api.json.ErasureJson;
 import io.tidemark.api.json.RequestBinder;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
-import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.DeleteRecordsRequest;
+import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.log.PartitionOffsetsAndSize;
-import io.tidemark.topic.DeadLetterNames;
+import io.tidemark.log.PartitionOffsetsAndSizeReader;
+import io.tidemark.partition.keyindex.KeyIndexStatusReader;
+import io.tidemark.produce.ErasureService;
+import io.tidemark.table.TableAdmin;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import io.tidemark.wire.BackupErasure;
 import io.tidemark.wire.Consent;
-import io.tidemark.wire.Copies;
 import io.tidemark.wire.NewTopicData;
-import io.tidemark.wire.PartitionErasure;
 import io.tidemark.wire.TopicChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations for the cluster, its topics and their partitions. */
-final class TopicRoutes {
+record TopicRoutes(
+        TopicAdmin topics,
+        PartitionOffsetsAndSizeReader offsets,
+        KeyIndexStatusReader keyIndexes,
+        ErasureService erasures,
+        DeleteRecordsService deletions,
+        TableAdmin tables,
+        TopicReplyJson resources) {
     private static final int CREATED = 201;
-
-    private final HandlerDependencies service;
-    private final TopicReplyJson resources;
-
-    TopicRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.resources = new TopicReplyJson(service.clusterId());
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.ofEntries(
@@ -63,9 +59,7 @@ final class TopicRoutes {
                 Map.entry("deleteTopic", this::deleteTopic),
                 Map.entry("listPartitions", this::listPartitions),
                 Map.entry("getPartition", this::getPartition),
-                Map.entry("deleteRecords", this::deleteRecords),
-                Map.entry("listCopies", this::listCopies),
-                Map.entry("eraseKey", this::eraseKey));
+                Map.entry("deleteRecords", this::deleteRecords));
     }
 
     private ApiReply listClusters(ApiRequest request) {
@@ -93,7 +87,7 @@ final class TopicRoutes {
     }
 
     private VisiblePage<Topic> page(Optional<String> token) {
-        TopicListPage page = service.log().topics().list(token);
+        TopicListPage page = topics.list(token);
         return new VisiblePage<>(page.topics(), page.next());
     }
 
@@ -110,7 +104,7 @@ final class TopicRoutes {
         if (!request.permissions().allowsOnCluster(AclOperation.CREATE)) {
             request.permissions().require(AclOperation.CREATE, ResourceType.TOPIC, topic.name());
         }
-        TopicAdmin topics = service.log().topics();
+
         if (creation.validateOnly()) {
             request.changesNothing();
             return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(topic))));
@@ -122,7 +116,7 @@ final class TopicRoutes {
     }
 
     private ApiReply getTopic(ApiRequest request) {
-        return ApiReply.json(200, resources.topic(service.topic(request), operationsWantedBy(request)));
+        return ApiReply.json(200, resources.topic(request.topicIn(topics), operationsWantedBy(request)));
     }
 
     private ApiReply updateTopic(ApiRequest request) {
@@ -135,16 +129,13 @@ final class TopicRoutes {
         }
         // A request without the list needs no confirmation. The judge still refuses what no confirmation can allow.
         List<Consent> allowed = growth.allow().orElse(List.of(Consent.MORE_PARTITIONS));
-        Consumer<Topic> judge = before -> new TopicChangeJudge(
-                        service.operations().tableAdmin(), service.log().partitions(), before, allowed)
-                .checkPartitions(count);
-        Topic topic = HttpErrorConverter.valueOf(
-                service.log().topics().grow(request.topic(), count, growth.validateOnly(), judge));
+        Consumer<Topic> judge = before -> new TopicChangeJudge(tables, offsets, before, allowed).checkPartitions(count);
+        Topic topic = HttpErrorConverter.valueOf(topics.grow(request.topic(), count, growth.validateOnly(), judge));
         return ApiReply.json(200, resources.topic(topic));
     }
 
     private ApiReply deleteTopic(ApiRequest request) {
-        TopicAdmin topics = service.log().topics();
+
         Optional<String> id = request.query().text("topic_id");
         if (id.isEmpty()) {
             HttpErrorConverter.valueOf(topics.delete(request.topic()));
@@ -160,21 +151,21 @@ final class TopicRoutes {
     }
 
     private ApiReply listPartitions(ApiRequest request) {
-        Topic topic = service.topic(request);
+        Topic topic = request.topicIn(topics);
         List<TopicPartition> partitions = topic.namedPartitions();
         List<PartitionOffsetsAndSize> statuses = status(partitions);
         List<Integer> erased = IntStream.range(0, statuses.size())
                 .filter(partition -> statuses.get(partition).hasErasures())
                 .boxed()
                 .toList();
-        var keyIndexes = service.log().keyIndexes().read(topic, partitions);
-        var erasures = service.log().erasures().status(topic, erased, /* withOffsets= */ false);
-        return ApiReply.json(200, resources.partitions(topic, statuses, keyIndexes, erasures));
+        var indexed = keyIndexes.read(topic, partitions);
+        var unfinished = erasures.status(topic, erased, /* withOffsets= */ false);
+        return ApiReply.json(200, resources.partitions(topic, statuses, indexed, unfinished));
     }
 
     private ApiReply getPartition(ApiRequest request) {
         int partition = request.partition().partition();
-        Topic topic = service.topic(request);
+        Topic topic = request.topicIn(topics);
         if (!topic.hasPartition(partition)) {
             throw new HttpErrorException(new HttpError(
                     40402,
@@ -182,69 +173,15 @@ final class TopicRoutes {
                             + topic.partitionCount() + "."));
         }
         PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
-        var keyIndexes = service.log().keyIndexes().read(topic, List.of(request.partition()));
+        var indexed = keyIndexes.read(topic, List.of(request.partition()));
         List<Integer> erased = status.hasErasures() ? List.of(partition) : List.of();
-        var erasures = service.log().erasures().status(topic, erased, /* withOffsets= */ true);
-        return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes, erasures));
-    }
-
-    /** The names also cover the dead letters of deleted queues and subscriptions. */
-    private ApiReply listCopies(ApiRequest request) {
-        TopicName topic = service.topic(request).name();
-        Predicate<String> hasLetters = name -> DeadLetterNames.canHoldRecordsOf(name, topic.value());
-        var live = service.log().topics().all().stream().map(Topic::name).toList();
-        List<TopicName> withRows = service.operations().tables().topicsWithRows(live);
-        Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
-        List<String> withTable = withRows.stream()
-                .map(TopicName::value)
-                .filter(isVisible.or(topic.value()::equals))
-                .toList();
-        List<String> deadLetterTopics =
-                live.stream().map(TopicName::value).filter(isVisible).toList();
-        long hidden = Stream.concat(live.stream(), withRows.stream())
-                .map(TopicName::value)
-                .distinct()
-                .filter(hasLetters.and(isVisible.negate()))
-                .count();
-        return ApiReply.json(200, new Copies(withTable, deadLetterTopics, Math.toIntExact(hidden)));
-    }
-
-    /** The log of changes gets the offset, and never the key. */
-    private ApiReply eraseKey(ApiRequest request) {
-        ErasureJson body = ErasureJson.read(request.text());
-        return switch (body.scope()) {
-            case PARTITION -> eraseFromPartition(request, body.partition().orElseThrow(), body.key());
-            case TABLE -> {
-                request.describeChange(Change.of("table", true));
-                yield new TableRoutes(service).erase(request, body.key(), body.origins());
-            }
-            case TOPIC -> eraseFromBackups(request, body.key());
-        };
-    }
-
-    private ApiReply eraseFromBackups(ApiRequest request, Bytes key) {
-        request.describeChange(Change.of("backups", true));
-        Topic topic = service.topic(request);
-        service.log().erasures().eraseFromBackups(topic, key, service.highWatermarksOf(topic));
-        return ApiReply.json(200, new BackupErasure(/* backups= */ true));
-    }
-
-    private ApiReply eraseFromPartition(ApiRequest request, int partition, Bytes key) {
-        Change change = Change.of("partition", partition);
-        request.describeChange(change);
-        long offset = HttpErrorConverter.valueOf(service.log()
-                .erasures()
-                .erase(
-                        new TopicPartition(request.topic(), partition),
-                        key,
-                        request.invocation().deadline()));
-        request.describeChange(change.with("offset", offset));
-        return ApiReply.json(200, new PartitionErasure(partition, offset));
+        var unfinished = erasures.status(topic, erased, /* withOffsets= */ true);
+        return ApiReply.json(200, resources.partition(topic, partition, status, indexed, unfinished));
     }
 
     private ApiReply deleteRecords(ApiRequest request) {
         DeleteRecordsRequest deletion = DeleteRecordsJson.read(request.topic(), request.text());
-        List<ResultOrError<Long>> answers = service.log().deletions().delete(deletion);
+        List<ResultOrError<Long>> answers = deletions.delete(deletion);
         request.invocation().addErrors(answers);
         request.invocation()
                 .setChanges(IntStream.range(0, answers.size())
@@ -265,7 +202,7 @@ final class TopicRoutes {
     }
 
     private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {
-        return service.log().partitions().status(partitions).stream()
+        return offsets.status(partitions).stream()
                 .map(HttpErrorConverter::valueOf)
                 .toList();
     }

@@ -8,6 +8,7 @@ import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.TransactionJson;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +18,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** HTTP operations that assign producer ids and epochs, and end and list transactions. */
-final class TransactionRoutes {
+record TransactionRoutes(TransactionCoordinator transactions, String clusterId) {
     private static final String TRANSACTIONAL_ID = "transactional_id";
-
-    private final HandlerDependencies service;
-
-    TransactionRoutes(HandlerDependencies service) {
-        this.service = service;
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
@@ -45,14 +40,14 @@ final class TransactionRoutes {
         } else if (!permissions.caller().permissions().allowsAny(AclOperation.WRITE, ResourceType.TOPIC)) {
             permissions.require(AclOperation.IDEMPOTENT_WRITE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
         }
-        var answer = service.log().transactions().initProducer(parameters);
+        var answer = transactions.initProducer(parameters);
         return ApiReply.json(200, TransactionJson.producer(HttpErrorConverter.valueOf(answer)));
     }
 
     private ApiReply endTransaction(ApiRequest request) {
         String id = id(request);
         request.permissions().require(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id);
-        var answer = service.log().transactions().endTransaction(TransactionJson.readEnd(id, request.text()));
+        var answer = transactions.endTransaction(TransactionJson.readEnd(id, request.text()));
         return ApiReply.json(200, TransactionJson.ended(HttpErrorConverter.valueOf(answer)));
     }
 
@@ -68,21 +63,19 @@ final class TransactionRoutes {
                 .map(each -> withVisibleTopics(each, permissions))
                 .toList();
         return ApiReply.json(
-                200, TransactionJson.list(service.clusterId(), new TransactionDescription.Page(visible, page.next())));
+                200, TransactionJson.list(clusterId, new TransactionDescription.Page(visible, page.next())));
     }
 
     private VisiblePage<TransactionDescription> page(Optional<String> token) {
-        TransactionDescription.Page page =
-                HttpErrorConverter.valueOf(service.log().transactions().list(token));
+        TransactionDescription.Page page = HttpErrorConverter.valueOf(transactions.list(token));
         return new VisiblePage<>(page.transactions(), page.next());
     }
 
     private ApiReply getTransaction(ApiRequest request) {
         String id = id(request);
         request.permissions().require(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id);
-        var answer =
-                service.log().transactions().describe(id).map(found -> withVisibleTopics(found, request.permissions()));
-        return ApiReply.json(200, TransactionJson.transaction(service.clusterId(), HttpErrorConverter.valueOf(answer)));
+        var answer = transactions.describe(id).map(found -> withVisibleTopics(found, request.permissions()));
+        return ApiReply.json(200, TransactionJson.transaction(clusterId, HttpErrorConverter.valueOf(answer)));
     }
 
     private static TransactionDescription withVisibleTopics(TransactionDescription all, PermissionChecker permissions) {

@@ -21,6 +21,7 @@ import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
 import io.tidemark.record.NewRecord;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,16 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The HTTP operation that appends bare values: the whole body, or each of its JSON lines. */
-final class ValueRoutes {
+record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
     private static final String TIME_FIELD = "time_field";
-
-    private final HandlerDependencies service;
-    private final RecordAppender appender;
-
-    ValueRoutes(HandlerDependencies service) {
-        this.service = service;
-        this.appender = new RecordAppender(service);
-    }
 
     Map<String, RouteHandler> byId() {
         return Map.of("produceValue", this::values);
@@ -47,7 +40,7 @@ final class ValueRoutes {
         boolean hasLines =
                 MediaType.JSON_LINES.isNamedBy(request.header("content-type").orElse(""));
         List<Line> lines = hasLines ? JsonLines.split(request.body()) : List.of(new Line(1, request.body()));
-        long nowMs = service.clock().millis();
+        long nowMs = clock.millis();
         long defaultTimeMs =
                 TimestampParser.optional(request.query(), "timestamp").orElse(nowMs);
         Optional<Bytes> key = request.query().formText("key").map(Bytes::utf8);
@@ -63,7 +56,7 @@ final class ValueRoutes {
 
         ObjectNode json = StrictJsonMapper.object()
                 .put("error_code", 200)
-                .put("cluster_id", service.clusterId())
+                .put("cluster_id", clusterId)
                 .put("topic_name", request.topic().value());
         if (records.isEmpty()) {
             // A sender that tests its URL with an empty body must learn of a wrong topic.

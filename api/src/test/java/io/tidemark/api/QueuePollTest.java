@@ -35,7 +35,8 @@ class QueuePollTest {
     @BeforeEach
     void createIdleQueue() {
         append("old");
-        TestEnvironment.value(service.consumers().queues().admin().create(queue, Optional.empty(), List.of()));
+        TestEnvironment.value(
+                service.services().consumers().queues().admin().create(queue, Optional.empty(), List.of()));
         env.passes(Duration.ofHours(1));
     }
 
@@ -87,7 +88,17 @@ class QueuePollTest {
                 .run(
                         "http",
                         new CallContext("id", Caller.ANONYMOUS, Duration.ofSeconds(30)),
-                        invocation -> new QueuePoll(service, queue, request, invocation, true).next())
+                        invocation -> new QueuePoll(
+                                        new QueuePoll.Host(
+                                                service.services().consumers().queues(),
+                                                service.services().log().newRecords(),
+                                                service.schemas().lookup(),
+                                                service.clock(),
+                                                /* isServer= */ true),
+                                        queue,
+                                        request,
+                                        invocation)
+                                .next())
                 .next()
                 .orElseThrow();
     }

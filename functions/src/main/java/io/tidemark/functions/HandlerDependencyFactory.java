@@ -119,8 +119,12 @@ final class HandlerDependencyFactory {
                         objects, items, environment, settings, settings.clusterId(), System.out::println)
                 .with(delivery(settings))
                 .withReadWidth(width);
-        service.log().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
-        snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
+        service.services()
+                .log()
+                .topics()
+                .limitSubscribedPartitions(service.delivery().maxPartitions());
+        snapStartHooks = Optional.of(
+                new SnapStartHooks(service.services().log().transactions(), service.invocations(), priming));
         return service;
     }
 
@@ -141,7 +145,7 @@ final class HandlerDependencyFactory {
                 .withInvocations(
                         new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
                         settings.maintenanceMargin());
-        service.consumers().queues().onEvents(observer);
+        service.services().consumers().queues().onEvents(observer);
         return service;
     }
 

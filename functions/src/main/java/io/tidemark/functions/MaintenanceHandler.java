@@ -26,7 +26,8 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
     @Inject
     MaintenanceHandler(HandlerDependencies service, MaintenanceHelpers helpers) {
         this.invocations = service.invocations();
-        this.job = new MaintenanceJob(service, helpers);
+        this.job = new MaintenanceJob(
+                service.services().operations().maintenance(), service.clock(), service.maintenanceMargin(), helpers);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.tidemark.functions;
 
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.transaction.TransactionCoordinator;
 import java.util.List;
 import org.crac.Context;
 import org.crac.Resource;
@@ -19,11 +20,13 @@ import org.slf4j.LoggerFactory;
 final class SnapStartHooks implements Resource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapStartHooks.class);
 
-    private final HandlerDependencies service;
+    private final TransactionCoordinator transactions;
+    private final InvocationRunner invocations;
     private final List<Runnable> priming;
 
-    SnapStartHooks(HandlerDependencies service, List<Runnable> priming) {
-        this.service = service;
+    SnapStartHooks(TransactionCoordinator transactions, InvocationRunner invocations, List<Runnable> priming) {
+        this.transactions = transactions;
+        this.invocations = invocations;
         this.priming = List.copyOf(priming);
     }
 
@@ -50,7 +53,7 @@ final class SnapStartHooks implements Resource {
 
     @Override
     public void afterRestore(Context<? extends Resource> context) {
-        service.log().transactions().dropCachedState();
-        service.invocations().restored();
+        transactions.dropCachedState();
+        invocations.restored();
     }
 }

@@ -245,7 +245,8 @@ record WarmupWork(Runnable usual, Runnable rare) {
                         TOPICS + name + "/subscriptions/s",
                         "{\"function\":\"arn:primed\",\"start\":\"earliest\",\"decode\":true,\"filters\":" + FILTERS
                                 + "}"));
-        return HttpErrorConverter.valueOf(log.preparing().log().topics().describe(new TopicName(name)));
+        return HttpErrorConverter.valueOf(
+                log.preparing().services().log().topics().describe(new TopicName(name)));
     }
 
     private static QueueName addQueueFunction(WarmupLog log, Topic topic) {

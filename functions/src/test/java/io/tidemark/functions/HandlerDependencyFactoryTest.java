@@ -31,7 +31,8 @@ class HandlerDependencyFactoryTest {
             HandlerDependencyFactory wiring = new HandlerDependencyFactory();
             HandlerDependencies service = wiring.service(variables);
             assertThat(service.clusterId()).isEqualTo("tidemark");
-            assertThat(service.log().topics().list(Optional.empty()).topics()).isEmpty();
+            assertThat(service.services().log().topics().list(Optional.empty()).topics())
+                    .isEmpty();
             wiring.close();
         }
     }
@@ -42,8 +43,9 @@ class HandlerDependencyFactoryTest {
         HandlerDependencies service =
                 wiring.service(Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory));
         TopicName topic = new TopicName("orders");
-        service.log().topics().create(new NewTopic(topic.value(), Optional.of(1), Map.of()));
-        service.consumers()
+        service.services().log().topics().create(new NewTopic(topic.value(), Optional.of(1), Map.of()));
+        service.services()
+                .consumers()
                 .subscriptions()
                 .put(
                         new SubscriptionRequest(
@@ -60,8 +62,9 @@ class HandlerDependencyFactoryTest {
                         100,
                         /* startsPaused= */ false);
 
-        assertThat(service.log().topics().grow(topic, 101, true).toString()).contains("exceeds the limit of 100");
-        assertThat(service.log().topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
+        assertThat(service.services().log().topics().grow(topic, 101, true).toString())
+                .contains("exceeds the limit of 100");
+        assertThat(service.services().log().topics().grow(topic, 100, true)).isInstanceOf(ResultOrError.Success.class);
         wiring.close();
     }
 

@@ -258,7 +258,8 @@ class PagesOfRecordsTest {
                     TOPIC + "/subscriptions/s",
                     Map.of("content-type", JSON),
                     "{\"function\":\"arn:f\",\"start\":\"earliest\",\"batch_size\":10000}"));
-            Topic topic = HttpErrorConverter.valueOf(service.log().topics().describe(new TopicName("t")));
+            Topic topic =
+                    HttpErrorConverter.valueOf(service.services().log().topics().describe(new TopicName("t")));
             List<Long> offsets = new ArrayList<>();
             List<Integer> sizes = new ArrayList<>();
             SubscriberInvoker subscriber = (function, records) -> {
@@ -266,7 +267,8 @@ class PagesOfRecordsTest {
                 records.forEach(record -> offsets.add(record.sourceOffset()));
                 return new SubscriberInvoker.Answer.Handled();
             };
-            service.consumers()
+            service.services()
+                    .consumers()
                     .subscriptions()
                     .deliver(
                             new SubscriptionAndPartition(topic.partition(0), new SubscriptionName("s")),

@@ -44,7 +44,8 @@ class QueueLagMetricTest {
     @BeforeEach
     void createQueue() {
         QueueName name = new QueueName(env.create("orders", 1, Map.of()).name(), new GroupId("billing"));
-        TestEnvironment.value(service.consumers().queues().admin().create(name, Optional.empty(), List.of()));
+        TestEnvironment.value(
+                service.services().consumers().queues().admin().create(name, Optional.empty(), List.of()));
     }
 
     @Test
@@ -79,7 +80,7 @@ class QueueLagMetricTest {
 
     @Test
     void callOfAWorkerCountsItsOwnAcknowledgements() {
-        service.consumers().queues().onEvents(logger);
+        service.services().consumers().queues().onEvents(logger);
         AwkwardRecords.append(process, "orders", "a", "b", "c");
         String lock = work(Map.of()).at("/data/0/lock").asText();
 

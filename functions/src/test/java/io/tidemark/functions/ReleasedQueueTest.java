@@ -130,7 +130,7 @@ class ReleasedQueueTest {
     void resumedSubscriptionDeliversOnlyWhatItsFilterPasses(String release) throws IOException {
         open(release);
         send("POST", SUBSCRIPTION + ":resume", "{}");
-        String topic = TestEnvironment.value(service.log().topics().describe(new TopicName("sales")))
+        String topic = TestEnvironment.value(service.services().log().topics().describe(new TopicName("sales")))
                 .id()
                 .toString();
 

@@ -173,7 +173,9 @@ class SnapStartHooksTest {
                 handler,
                 new InterceptedObjectStore(store.objects(), denial),
                 new InterceptedItemStore(store.items(), denial));
-        SnapStartHooks snapshots = new SnapStartHooks(service(), priming);
+        HandlerDependencies service = service();
+        SnapStartHooks snapshots =
+                new SnapStartHooks(service.services().log().transactions(), service.invocations(), priming);
 
         assertThatCode(() -> snapshots.beforeCheckpoint(NONE)).doesNotThrowAnyException();
         assertThat(denial.calls()).map(call -> call.kind().name()).containsExactly(expected.split(" "));
@@ -199,7 +201,8 @@ class SnapStartHooksTest {
         long first = producerId(service);
         assertThat(producerId(service)).isEqualTo(first + 1);
 
-        new SnapStartHooks(service, List.of()).afterRestore(NONE);
+        new SnapStartHooks(service.services().log().transactions(), service.invocations(), List.of())
+                .afterRestore(NONE);
 
         assertThat(producerId(service)).isGreaterThan(first + 500);
     }
@@ -207,7 +210,8 @@ class SnapStartHooksTest {
     @Test
     void firstInvocationAfterRestoreIsReportedAsColdStart() {
         HandlerDependencies service = service();
-        SnapStartHooks snapshots = new SnapStartHooks(service, List.of());
+        SnapStartHooks snapshots =
+                new SnapStartHooks(service.services().log().transactions(), service.invocations(), List.of());
         assertThat(isCold(service)).isTrue();
         assertThat(isCold(service)).isFalse();
 

@@ -1,6 +1,7 @@
 package io.tidemark.server;
 
 import io.tidemark.LogStores;
+import io.tidemark.TidemarkServices;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
@@ -9,6 +10,7 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.cluster.cost.SharedUsage;
+import io.tidemark.maintenance.MaintenanceHelpers;
 import io.tidemark.partition.TimeStepIndex;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.access.AccessRoutes;
@@ -198,17 +200,23 @@ public final class LocalServer implements AutoCloseable {
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
                 CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service = connected.with(delivery.access());
-        service.log().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
+        TidemarkServices services = service.services();
+        services.log().topics().limitSubscribedPartitions(service.delivery().maxPartitions());
         LocalTables maintain = new LocalTables(
-                new MaintenanceJob(service),
-                service.services(),
+                new MaintenanceJob(
+                        services.operations().maintenance(),
+                        service.clock(),
+                        service.maintenanceMargin(),
+                        MaintenanceHelpers.NONE),
+                services,
                 service.schemas().lookup(),
                 options.location(),
                 system.clock());
-        Job wake = new DeliveryTriggerJob(service);
+        Job wake = new DeliveryTriggerJob(
+                services.consumers().subscriptions(), services.consumers().queueFunctions(), service.delivery());
         ServerHeap heap = options.heap(security.isPresent());
         HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), heap, system);
-        service.consumers().queues().onEvents(new QueueEventMetrics(dispatcher.registry()));
+        services.consumers().queues().onEvents(new QueueEventMetrics(dispatcher.registry()));
         security.ifPresent(logins -> dispatcher.add(new AccessRoutes(CLUSTER_ID, logins.rules()).byId()));
         HttpListener listener = open(
                 "--port", options.port(), port -> HttpListener.prepare(port, options.access(), dispatcher, security));
@@ -217,7 +225,7 @@ public final class LocalServer implements AutoCloseable {
                     options,
                     port -> KafkaServer.start(
                             new InetSocketAddress(options.access().host(), port),
-                            service.services(),
+                            services,
                             CLUSTER_ID,
                             settings,
                             NetworkLimits.of(heap),
@@ -236,12 +244,12 @@ public final class LocalServer implements AutoCloseable {
                     maintain, service.invocations(), options.maintenanceInterval(), system);
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
                     ? Optional.of(new GroupHttpApiAndLagMetric(
-                            CLUSTER_ID, kafka.ownClientConfigs(), service.log(), system, dispatcher.registry()))
+                            CLUSTER_ID, kafka.ownClientConfigs(), services.log(), system, dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             Optional<QueueLagMetric> queueLag = options.measuresQueueLag()
                     ? Optional.of(
-                            new QueueLagMetric(service.consumers().queues().admin(), system, dispatcher.registry()))
+                            new QueueLagMetric(services.consumers().queues().admin(), system, dispatcher.registry()))
                     : Optional.empty();
             maintain.addMetricsTo(dispatcher.registry());
             delivery.addMetricsTo(dispatcher.registry());
@@ -253,12 +261,12 @@ public final class LocalServer implements AutoCloseable {
                     CLUSTER_ID,
                     kafka.membership(),
                     security.map(Security::certificate),
-                    service.consumers().subscriptions());
+                    services.consumers().subscriptions());
             dispatcher.add(overview.byId());
             dispatcher.add(
-                    new IcebergCatalogRoutes(service.operations().tables(), storeMetrics.metered(stores.objects()))
+                    new IcebergCatalogRoutes(services.operations().tables(), storeMetrics.metered(stores.objects()))
                             .byId());
-            delivery.start(service.consumers(), service.log().newRecords(), wake, service.invocations());
+            delivery.start(services.consumers(), services.log().newRecords(), wake, service.invocations());
             stepFile.ifPresent(TimeStepFile::delete);
             return new LocalServer(
                     stores,
@@ -269,8 +277,8 @@ public final class LocalServer implements AutoCloseable {
                             queueLag,
                             maintenance,
                             new ImmediateMaintenance(
-                                    service.operations().maintenance(),
-                                    service.log().topics(),
+                                    services.operations().maintenance(),
+                                    services.log().topics(),
                                     system.storage()),
                             maintain,
                             delivery,

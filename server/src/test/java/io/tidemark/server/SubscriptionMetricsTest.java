@@ -45,7 +45,8 @@ class SubscriptionMetricsTest {
                 Optional.empty(),
                 List.of(),
                 Duration.ZERO);
-        TopicEnvironment.value(service.consumers().subscriptions().put(request, 1, /* startsPaused= */ false));
+        TopicEnvironment.value(
+                service.services().consumers().subscriptions().put(request, 1, /* startsPaused= */ false));
         TopicEnvironment.value(TopicEnvironment.produce(
                 process, 0, RawBatchBuilder.plain("v", env.clock().millis())));
         env.passes(Duration.ofMinutes(20));
@@ -64,7 +65,10 @@ class SubscriptionMetricsTest {
     }
 
     private double lagAfterCheck() {
-        Job wake = metrics.measuring(new DeliveryTriggerJob(service));
+        Job wake = metrics.measuring(new DeliveryTriggerJob(
+                service.services().consumers().subscriptions(),
+                service.services().consumers().queueFunctions(),
+                service.delivery()));
         CallContext call = new CallContext("request", Caller.ANONYMOUS, Duration.ofMinutes(1));
         service.invocations().run(wake.name(), call, invocation -> wake.run(Map.of(), invocation));
         GaugeSnapshot lag = (GaugeSnapshot)

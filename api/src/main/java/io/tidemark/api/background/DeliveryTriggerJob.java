@@ -1,10 +1,11 @@
 package io.tidemark.api.background;
 
-import io.tidemark.Consumers;
-import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
@@ -23,16 +24,12 @@ import java.util.function.Consumer;
  * invokes it every minute. A scheduled run restarts deliveries that crashed, failed or never started.
  * It also reports the highest lag. If it cannot measure the lag, it reports none, and that raises the alarm too.
  */
-public final class DeliveryTriggerJob implements Job {
+public record DeliveryTriggerJob(
+        SubscriptionService subscriptions, QueueFunctionService queueFunctions, SubscriberInvocationConfig delivery)
+        implements Job {
     public static final String NAME = "wake";
 
     private static final String RECORDS = "Records";
-
-    private final HandlerDependencies service;
-
-    public DeliveryTriggerJob(HandlerDependencies service) {
-        this.service = service;
-    }
 
     @Override
     public String name() {
@@ -44,22 +41,21 @@ public final class DeliveryTriggerJob implements Job {
         AtomicInteger started = new AtomicInteger();
         Consumer<SubscriptionAndPartition> start = partition -> {
             started.incrementAndGet();
-            service.delivery().start().accept(partition);
+            delivery.start().accept(partition);
         };
         Consumer<QueueName> startQueue = queue -> {
             started.incrementAndGet();
-            service.delivery().startQueue().accept(queue);
+            delivery.startQueue().accept(queue);
         };
-        Consumers consumers = service.consumers();
+
         if (event.get(RECORDS) instanceof List<?> records) {
             List<ItemKey> changed = changed(records);
-            consumers.subscriptions().wakeForItems(changed, start);
-            consumers.queueFunctions().wakeForItems(changed, startQueue);
+            subscriptions.wakeForItems(changed, start);
+            queueFunctions.wakeForItems(changed, startQueue);
         } else {
             // Queues come first, because one that is damaged throws nothing, and so cannot stop the subscriptions.
-            Optional<Duration> ofQueues = consumers.queueFunctions().wakeDueAndMeasureLag(startQueue);
-            consumers
-                    .subscriptions()
+            Optional<Duration> ofQueues = queueFunctions.wakeDueAndMeasureLag(startQueue);
+            subscriptions
                     .wakeDueAndMeasureLag(start)
                     .flatMap(lag -> ofQueues.map(other -> Collections.max(List.of(lag, other))))
                     .ifPresent(lag -> invocation.add(InvocationMetric.SUBSCRIPTION_LAG, lag.toSeconds()));

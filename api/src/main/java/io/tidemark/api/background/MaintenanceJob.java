@@ -1,6 +1,5 @@
 package io.tidemark.api.background;
 
-import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
@@ -13,6 +12,7 @@ import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.sweep.OrphanSweepResult;
 import io.tidemark.topic.TopicName;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -41,15 +41,16 @@ public final class MaintenanceJob implements Job {
 
     private static final System.Logger LOG = System.getLogger(MaintenanceJob.class.getName());
 
-    private final HandlerDependencies service;
+    private final MaintenanceRunner runner;
+    private final Clock clock;
+    private final Duration maintenanceMargin;
     private final MaintenanceHelpers helpers;
 
-    public MaintenanceJob(HandlerDependencies service) {
-        this(service, MaintenanceHelpers.NONE);
-    }
-
-    public MaintenanceJob(HandlerDependencies service, MaintenanceHelpers helpers) {
-        this.service = service;
+    public MaintenanceJob(
+            MaintenanceRunner runner, Clock clock, Duration maintenanceMargin, MaintenanceHelpers helpers) {
+        this.runner = runner;
+        this.clock = clock;
+        this.maintenanceMargin = maintenanceMargin;
         this.helpers = helpers;
     }
 
@@ -83,12 +84,12 @@ public final class MaintenanceJob implements Job {
         Optional<String> warning = isHelper ? Optional.empty() : warning(event);
         warning.ifPresent(text -> LOG.log(System.Logger.Level.WARNING, text));
         Duration left = invocation.context().timeLimit();
-        Duration margin = service.maintenanceMargin();
+        Duration margin = maintenanceMargin;
         Duration budget = left.compareTo(margin.multipliedBy(2)) > 0 ? left.minus(margin) : left.dividedBy(2);
-        MaintenanceRunner runner = service.operations().maintenance();
+
         MaintenanceReport report = isHelper
-                ? runner.help(Collections.min(
-                        List.of(deadline(event), service.clock().instant().plus(budget))))
+                ? runner.help(
+                        Collections.min(List.of(deadline(event), clock.instant().plus(budget))))
                 : runner.run(new MaintenanceRequest(budget, steps(event), topics(event)), helpers);
         invocation.add(InvocationMetric.MAINTENANCE_SKIPPED, report.skipped().size());
         invocation.add(InvocationMetric.MAINTENANCE_FAILED, report.failed().size());

@@ -1,10 +1,12 @@
 package io.tidemark.api.http;
 
+import io.tidemark.admin.TopicAdmin;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.common.Bytes;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -87,5 +89,14 @@ public record ApiRequest(
     public String text() {
         return StrictUtf8Codec.decode(body.toByteArray())
                 .orElseThrow(() -> HttpErrorException.badRequest("The body is not valid UTF-8."));
+    }
+
+    /**
+     * Returns the topic that the path names.
+     *
+     * @throws HttpErrorException if the topic does not exist
+     */
+    public Topic topicIn(TopicAdmin topics) {
+        return HttpErrorConverter.valueOf(topics.describe(topic()));
     }
 }

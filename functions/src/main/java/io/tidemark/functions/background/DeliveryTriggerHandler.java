@@ -20,7 +20,10 @@ public final class DeliveryTriggerHandler implements RequestHandler<Map<String, 
     @Inject
     public DeliveryTriggerHandler(HandlerDependencies service) {
         this.invocations = service.invocations();
-        this.job = new DeliveryTriggerJob(service);
+        this.job = new DeliveryTriggerJob(
+                service.services().consumers().subscriptions(),
+                service.services().consumers().queueFunctions(),
+                service.delivery());
     }
 
     @Override

@@ -2,13 +2,17 @@ package io.tidemark.functions.background;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
+import io.tidemark.Consumers;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
 import io.tidemark.functions.invocation.LambdaCalls;
 import io.tidemark.layout.SubscriptionCursor;
@@ -17,6 +21,7 @@ import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.topic.SubscriptionAndPartition;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -33,32 +38,40 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
     /** Time before Lambda's timeout that is reserved for storing the delivery's progress. */
     private static final Duration MARGIN = Duration.ofSeconds(20);
 
-    private final HandlerDependencies service;
+    private final SubscriptionService subscriptions;
+    private final QueueFunctionService queueFunctions;
+    private final SubscriberInvocationConfig delivery;
+    private final InvocationRunner invocations;
+    private final Clock clock;
     private final Executor threads = Executors.newCachedThreadPool(new DaemonThreadFactory("tidemark-call"));
 
     @Inject
     public SubscriptionDeliveryHandler(HandlerDependencies service) {
-        this.service = service;
+        Consumers consumers = service.services().consumers();
+        this.subscriptions = consumers.subscriptions();
+        this.queueFunctions = consumers.queueFunctions();
+        this.delivery = service.delivery();
+        this.invocations = service.invocations();
+        this.clock = service.clock();
     }
 
     @Override
     public Map<String, Object> handleRequest(Map<String, Object> event, Context context) {
-        return service.invocations().run(NAME, LambdaCalls.of(context), invocation -> {
+        return invocations.run(NAME, LambdaCalls.of(context), invocation -> {
             Optional<SubscriptionAndPartition> partition = StartDeliveryEvent.read(event);
             Optional<QueueName> queue = StartDeliveryEvent.readQueue(event);
             if (partition.isEmpty() && queue.isEmpty()) {
                 invocation.setIdle();
                 return Map.of();
             }
-            Instant end = service.clock().instant().plusMillis(context.getRemainingTimeInMillis());
+            Instant end = clock.instant().plusMillis(context.getRemainingTimeInMillis());
             RequestDeadline lastCall = new RequestDeadline(
                     end.minus(SubscriberInvoker.CALL_TIMEOUT).minus(MARGIN));
             Metrics metrics = new Metrics(invocation);
-            SubscriberInvoker invoker = metrics.counting(service.delivery().invoker());
-            partition.ifPresent(id -> service.consumers().subscriptions().deliver(id, invoker, lastCall, metrics::add));
-            queue.ifPresent(name -> service.consumers()
-                    .queueFunctions()
-                    .deliver(name, new QueueFunctionService.Host(invoker, threads, lastCall, metrics::add)));
+            SubscriberInvoker invoker = metrics.counting(delivery.invoker());
+            partition.ifPresent(id -> subscriptions.deliver(id, invoker, lastCall, metrics::add));
+            queue.ifPresent(name -> queueFunctions.deliver(
+                    name, new QueueFunctionService.Host(invoker, threads, lastCall, metrics::add)));
             return Map.of("records", invocation.count(InvocationMetric.RECORDS));
         });
     }

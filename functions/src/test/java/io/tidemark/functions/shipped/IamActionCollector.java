@@ -167,7 +167,7 @@ final class IamActionCollector {
     private void tables() {
         create("queried", TopicConfig.TABLE_ENABLE, "true");
         // The function "tables" stores the item of a new table. That function has its own check.
-        TableRegistry tables = service.operations().tables();
+        TableRegistry tables = service.services().operations().tables();
         StoredTable table = tables.jobs().get(0).table();
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("")));
         IamActionInterceptor.take();
