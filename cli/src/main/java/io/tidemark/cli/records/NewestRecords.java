@@ -47,7 +47,10 @@ final class NewestRecords {
             Page page = read(query.put("limit", RECORDS).put("fields", "*"));
             isRangeEmpty = page.records().isEmpty() && page.nextToken().isEmpty();
             isWholeRange = page.nextToken().isEmpty();
-isSmallTopic = page.endOffsets().values().stream().mapToLong(Long::longValue).sum() <= SMALL_TOPIC_OFFSETS;
+            isSmallTopic = page.endOffsets().values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum()
+                    <= SMALL_TOPIC_OFFSETS;
             sample = Optional.of(
                     new RecordSample((isRangeEmpty ? read(query.remove(List.of("from", "to"))) : page).records()));
         }
