@@ -170,7 +170,7 @@ public final class SearchCases {
         proto   | paid=false                        | 1 2
         proto   | cents=0 and paid=false            | 2
         proto   | cents!=250                        | 1 2
-        proto   | cents=error                       | The field cents is a number in recent records, such as
+        shop    | sum=error                         | The field sum is a number in recent records, such as
         proto   | note=x                            | -
         proto   | cent>100                          | Did you mean cents?
         paid    | amount>1500                       | -
