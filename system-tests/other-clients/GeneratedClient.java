@@ -20,7 +20,8 @@ public class GeneratedClient {
         ProduceRecord tea = new ProduceRecord().value(new Payload().type(PayloadType.STRING).data("tea"));
         RecordReport stored = new ProduceApi(client).produceRecords("local", "generated", tea, null, null, null, null, null);
         List<?> read = new FetchApi(client)
-                .fetchRecords("local", "generated", 0, "earliest", null, 10, null, null, null, null, null, null, null, null)
+                .fetchRecords("local", "generated", 0, "earliest", null, 10, null, null, null, null, null, null, null,
+                        null, null, null, null, null)
                 .getData();
         if (stored.getErrorCode() != 200 || read.size() != 1 || !read.toString().contains("data: tea")) {
             throw new AssertionError(stored + " " + read);
