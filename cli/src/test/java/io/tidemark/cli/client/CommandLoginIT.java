@@ -277,7 +277,7 @@ class CommandLoginIT {
 
     @Test
     void wrongSchemeIsExplained() {
-        assertFails("Begin the URL with https://", "TIDEMARK_URL", url.replace("https", "http"));
+        assertFails("Use a URL that starts with https://", "TIDEMARK_URL", url.replace("https", "http"));
         try (TidemarkServer plain = TidemarkServer.start()) {
             assertFails(
                     "does not speak TLS", "TIDEMARK_URL", plain.url().toString().replace("http", "https"));
