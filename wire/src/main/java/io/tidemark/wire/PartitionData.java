@@ -24,6 +24,7 @@ public record PartitionData(
         @Offset long lastStableOffset,
         @Offset long highWatermark,
         @Range(min = 0) long sizeBytes,
+        // It is boxed so that the CLI shows nothing, instead of 0, for an API that is too old to report it.
         @Range(min = 0) Long storedBytes,
         @OmitEmpty List<DroppedRange> droppedOffsets,
         Optional<KeyIndex> keyIndex,
