@@ -61,20 +61,19 @@ final class RedriveCommandsIT {
     }
 
     @Test
-    void redriveDoesNotPromiseTheLettersOfAnotherTopic() {
+    void redriveChecksOnlyTheDeadLetterTopicOfItsOwnQueue() {
         for (String topic : List.of("cups", "pots")) {
             run("write " + topic + " tea");
-            run("queues create " + topic + " washers --start earliest --dead-letters false");
+            run("queues create " + topic + " washers --start earliest");
         }
-        run(
-                "groups configure washers errors.deadletterqueue.topic.name=dlq.washers errors.deadletterqueue.copy.record.enable=true");
         run("queues receive pots washers --then reject");
         await("queues describe pots washers", "\"dead_letters\":1");
         run("queues set-function cups washers" + option);
 
         assertThat(run("queues redrive cups washers"))
-                .contains("only the letters from cups", "if there are any")
-                .doesNotContain("Sending");
+                .contains("dlq.washers")
+                .doesNotContain("dlq.washers.pots", "Sending");
+        assertThat(run("queues describe cups washers")).contains("\"dead_letters\":0");
     }
 
     @Test
