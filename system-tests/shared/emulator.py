@@ -79,15 +79,15 @@ def reject_paths_into_values_that_are_not_maps():
 
 
 def compare_values_of_different_types_as_unequal():
-    strict = comparisons.OpLessThanOrEqual.expr
+    for operator in (comparisons.OpLessThanOrEqual, comparisons.OpGreaterThanOrEqual):
 
-    def expr(comparison, item):
-        try:
-            return strict(comparison, item)
-        except TypeError:
-            return False
+        def expr(comparison, item, strict=operator.expr):
+            try:
+                return strict(comparison, item)
+            except TypeError:
+                return False
 
-    comparisons.OpLessThanOrEqual.expr = expr
+        operator.expr = expr
 
 
 def report_no_capacity_for_tables_on_demand() -> None:
