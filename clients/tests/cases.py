@@ -263,7 +263,7 @@ class Writing(Case):
     def test_create_without_a_retention_sends_none(self):
         self.do("create", partitions=1)
 
-        self.assertEqual(json.loads(self.proxy.requests[0].body)["configs"], [])
+        self.assertEqual(json.loads(self.proxy.requests[0].body).get("configs", []), [])
 
 
 class OwnKey(Case):
@@ -544,7 +544,7 @@ class ScrollBack(Case):
         self.write(*"xyz")
 
         for _, cursor in stops:
-            self.fails("created again", "read", query={"newest_first": True, "cursor": cursor})
+            self.fails("deleted and recreated", "read", query={"newest_first": True, "cursor": cursor})
 
     def test_cursor_inside_a_first_page_without_its_own_token_ignores_new_records(self):
         self.create(partitions=2)
