@@ -112,7 +112,7 @@ class SearchCommandsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         read rows --where=prize>1 --from=2030-01-01                     | Did you mean price?
-        read rows --where=note>1 --from=2030-01-01                      | The field note is a text
+        read rows --where=note>1 --from=2030-01-01                      | The field note is a string
         read rows --where=price>1 --from=2030-01-01                     | The range has no records.
         read rows --grep=Texas --from=2030-01-01                        | The range has no records.
         read rows --grep=texas                                          | -i ignores case
