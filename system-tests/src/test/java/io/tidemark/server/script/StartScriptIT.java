@@ -38,7 +38,7 @@ class StartScriptIT {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final String JAVA = System.getProperty("java.home");
     private static final List<String> MODULES =
-            List.of("storage", "schemas", "api", "lake", "clients/java", "cli", "server");
+            List.of("storage", "schemas", "wire", "api", "lake", "clients/java", "cli", "server");
 
     /** What a Java does that is asked to list the classes that it loads. */
     private static final String LIST_CLASSES =
@@ -81,7 +81,7 @@ class StartScriptIT {
 
         writeMain(script, "System.out.println(\"first\");");
         assertThat(run(command, JAVA).out())
-                .containsSubsequence("building with Maven", "/9] Tidemark storage\n", "/9] Tidemark commands\n")
+                .containsSubsequence("building with Maven", "/10] Tidemark storage\n", "/10] Tidemark commands\n")
                 .endsWith(" s\nfirst\n");
         assertThat(run(command, JAVA)).isEqualTo(new ScriptResult(0, "first\n"));
         assertThat(librariesIn(script.resolveSibling("server/target/local")))
