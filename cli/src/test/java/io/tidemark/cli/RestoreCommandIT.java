@@ -35,6 +35,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
@@ -263,11 +264,13 @@ class RestoreCommandIT {
 
     @Test
     void restoreThatIsKilledAtEachWriteEndsWhenItIsRepeated() {
+        // Each kill costs two restores and an audit on the emulator, so only the nightly run tries every write.
+        int stride = SeededTestRunner.size(3, 1);
         AwsTestEndpoint.enableVersioning(live);
         maintain(1);
         write(orders, 0);
         List<String> tables = Stream.iterate(TIME, time -> time.plusSeconds(1))
-                .limit(25)
+                .limit(24 + stride)
                 .map(time -> copyTable("restored", time))
                 .toList();
         List<String> batches = stores.objects().list("data/", "", 10).stream()
@@ -278,7 +281,7 @@ class RestoreCommandIT {
         Map<ItemKey, Item> before = liveItemsWithoutPause();
         int kills = 0;
 
-        for (; ; kills++) {
+        for (; ; kills += stride) {
             stores.objects().putIfAbsent("tables/" + kills, Bytes.utf8("x"));
             stores.objects().delete(List.of("tables/" + kills));
             String time = "--time=" + TIME.plusSeconds(kills);
