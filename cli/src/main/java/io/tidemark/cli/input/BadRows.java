@@ -111,7 +111,8 @@ final class BadRows {
     }
 
     void addAborted(long line) {
-        if (++aborted > knownAborted) {
+        aborted++;
+        if (aborted > knownAborted) {
             newRows.accept("left out line " + line + ": its transaction was aborted.");
         }
     }

@@ -67,11 +67,7 @@ public final class ExportedRecord {
                     case "decoded_key" -> decoded(json, parser).ifPresent(part -> decoded.put(RecordPart.KEY, part));
                     case "decoded_value" ->
                         decoded(json, parser).ifPresent(part -> decoded.put(RecordPart.VALUE, part));
-                    case "headers" -> {
-                        while (parser.getParsingContext().inArray() && parser.nextToken() == JsonToken.START_OBJECT) {
-                            headers.add(header(parser));
-                        }
-                    }
+                    case "headers" -> addHeaders(parser, headers);
                     case "too_large" ->
                         throw new BadRow(
                                 line,
@@ -87,23 +83,27 @@ public final class ExportedRecord {
 
     /** Only --keep-partitions needs this field, so another value makes no bad row. */
     private static OptionalInt partition(JsonParser parser) throws IOException {
-        boolean isInt = parser.skipChildren().hasToken(JsonToken.VALUE_NUMBER_INT)
-                && parser.getNumberType() == JsonParser.NumberType.INT;
+        parser.skipChildren();
+        boolean isInt =
+                parser.hasToken(JsonToken.VALUE_NUMBER_INT) && parser.getNumberType() == JsonParser.NumberType.INT;
         return isInt && parser.getIntValue() >= 0 ? OptionalInt.of(parser.getIntValue()) : OptionalInt.empty();
     }
 
     private static OptionalLong offset(JsonParser parser) throws IOException {
-        boolean isLong = parser.skipChildren().hasToken(JsonToken.VALUE_NUMBER_INT)
+        parser.skipChildren();
+        boolean isLong = parser.hasToken(JsonToken.VALUE_NUMBER_INT)
                 && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
         return isLong ? OptionalLong.of(parser.getLongValue()) : OptionalLong.empty();
     }
 
     private static Optional<Bytes> payload(String json, JsonParser parser) throws IOException {
+        if (!parser.isExpectedStartObjectToken()) {
+            return Optional.empty();
+        }
         String type = "";
         Optional<String> text = Optional.empty();
         String source = "";
-        boolean isObject = parser.isExpectedStartObjectToken();
-        while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
             JsonToken token = parser.nextToken();
             if (parser.currentName().equals("data") && token != JsonToken.VALUE_NULL) {
                 text = Optional.of(parser.getText());
@@ -142,6 +142,15 @@ public final class ExportedRecord {
         parser.finishToken();
         return json.substring(
                 start, (int) parser.skipChildren().currentLocation().getCharOffset());
+    }
+
+    private static void addHeaders(JsonParser parser, List<RecordHeader> headers) throws IOException {
+        if (!parser.getParsingContext().inArray()) {
+            return;
+        }
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+            headers.add(header(parser));
+        }
     }
 
     private static RecordHeader header(JsonParser parser) throws IOException {

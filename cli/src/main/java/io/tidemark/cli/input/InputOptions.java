@@ -280,7 +280,9 @@ public final class InputOptions implements Cloneable {
         copy.timeFormat = advice.format().or(() -> timeFormat);
         // A leap year in the past has every day.
         copy.year = year.or(() -> Optional.of(2020));
-        copy.date = date.or(() -> Optional.of(LocalDate.of(2020, 1, 1)).filter(any -> advice.needsDate()));
+        if (date.isEmpty() && advice.needsDate()) {
+            copy.date = Optional.of(LocalDate.of(2020, 1, 1));
+        }
         copy.dst = dst.or(() -> Optional.of(Dst.EARLIER));
         return copy;
     }

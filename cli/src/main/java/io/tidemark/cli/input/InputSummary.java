@@ -84,8 +84,11 @@ public record InputSummary(
         public void accept(InputRecord input) {
             long timeMs = input.record().timestampMs();
             if (timestamps.getCount() > 0) {
-                rises += timeMs > previousMs ? 1 : 0;
-                falls += timeMs < previousMs ? 1 : 0;
+                if (timeMs > previousMs) {
+                    rises++;
+                } else if (timeMs < previousMs) {
+                    falls++;
+                }
             }
             previousMs = timeMs;
             for (InputRecord stored : MixedLines.split(input)) {

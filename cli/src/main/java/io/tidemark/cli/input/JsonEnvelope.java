@@ -66,7 +66,7 @@ final class JsonEnvelope {
             boolean isOnly = beginning
                     .substring((int) parser.currentLocation().getCharOffset())
                     .isBlank();
-            return envelope.array.filter(any -> isOnly || envelope.hasTimeOfPage);
+            return isOnly || envelope.hasTimeOfPage ? envelope.array : Optional.empty();
         } catch (IOException e) {
             // The object goes on after the sample. If it is invalid instead, the pass over the file says so.
             return envelope.array;

@@ -217,21 +217,29 @@ final class JsonRecordParser implements RecordParser {
 
     private static void findArray(JsonParser parser, String path) throws IOException {
         for (String name : path.split("\\.", -1)) {
-            boolean isFound = false;
-            while (!isFound && parser.getParsingContext().inObject() && parser.nextToken() == JsonToken.FIELD_NAME) {
-                isFound = parser.currentName().equalsIgnoreCase(name);
-                parser.nextToken();
-                if (!isFound) {
-                    parser.skipChildren();
-                }
-            }
-            if (!isFound) {
+            if (!moveToField(parser, name)) {
                 throw new InputException("there is no field " + InputException.quote(path) + " for --records.");
             }
         }
         if (!parser.isExpectedStartArrayToken()) {
             throw new InputException("the field " + InputException.quote(path) + " of --records is not an array.");
         }
+    }
+
+    /** Moves to the value of a field of the current object. Returns false if there is no such field. */
+    private static boolean moveToField(JsonParser parser, String name) throws IOException {
+        if (!parser.getParsingContext().inObject()) {
+            return false;
+        }
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            boolean isFound = parser.currentName().equalsIgnoreCase(name);
+            parser.nextToken();
+            if (isFound) {
+                return true;
+            }
+            parser.skipChildren();
+        }
+        return false;
     }
 
     private Optional<InputRecord> copyRecord(FileText text, JsonParser parser) throws IOException {
@@ -266,7 +274,9 @@ final class JsonRecordParser implements RecordParser {
                 .map(input -> schemas.map(
                                 step -> input.with(step.apply(input, decoded, reason -> new BadRow(line, reason))))
                         .orElse(input));
-        goodRecords += good.isPresent() ? 1 : 0;
+        if (good.isPresent()) {
+            goodRecords++;
+        }
         return good;
     }
 

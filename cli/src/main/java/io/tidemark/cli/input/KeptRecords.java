@@ -94,13 +94,16 @@ final class KeptRecords {
         NewRecord record = RecordBytes.read(chunk);
         long line = chunk.getLong();
         long flags = chunk.getLong();
-        InputRecord input = new InputRecord(
-                line,
-                record,
-                (flags & OWN_TIME) != 0,
-                (flags & HAS_PARTITION) != 0 ? OptionalInt.of((int) chunk.getLong()) : OptionalInt.empty(),
-                (flags & HAS_OFFSET) != 0 ? OptionalLong.of(chunk.getLong()) : OptionalLong.empty(),
-                (flags & MIXED) != 0);
+        OptionalInt partition = OptionalInt.empty();
+        if ((flags & HAS_PARTITION) != 0) {
+            partition = OptionalInt.of((int) chunk.getLong());
+        }
+        OptionalLong offset = OptionalLong.empty();
+        if ((flags & HAS_OFFSET) != 0) {
+            offset = OptionalLong.of(chunk.getLong());
+        }
+        InputRecord input =
+                new InputRecord(line, record, (flags & OWN_TIME) != 0, partition, offset, (flags & MIXED) != 0);
         return input.hasOwnTime() ? input : input.withTimestamp(clock.millis());
     }
 }

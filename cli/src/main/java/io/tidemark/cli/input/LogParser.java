@@ -248,19 +248,23 @@ final class LogParser implements RecordParser {
         Place place = found.get().place();
         hasObjects |= place.isInObject() || (options.time.isPresent() && place != Place.LOGFMT);
         hasSeenField |= place.isInObject() || place == Place.LOGFMT || options.timeRegex.isPresent();
-        return found.filter(time -> starts.beginsRecord(number, line, time)).map(time -> {
-            long timeMs = times.parse(number, beside.check(number, line, chosen(number, line, time)));
-            starts.begin(number, line, time, timeMs);
-            trial.ifPresent(watch -> watch.begun(line, time));
-            return timeMs;
-        });
+        Found time = found.get();
+        if (!starts.beginsRecord(number, line, time)) {
+            return Optional.empty();
+        }
+        long timeMs = times.parse(number, beside.check(number, line, chosen(number, line, time)));
+        starts.begin(number, line, time, timeMs);
+        trial.ifPresent(watch -> watch.begun(line, time));
+        return Optional.of(timeMs);
     }
 
     /** A time that is not a whole field, as in a line that is cut off, stays as it was found. */
     private Found chosen(long number, String line, Found found) {
-        return Optional.of(line)
-                .filter(any -> found.place().isInObject())
-                .flatMap(layout.places()::fields)
+        if (!found.place().isInObject()) {
+            return found;
+        }
+        return layout.places()
+                .fields(line)
                 .filter(all -> all.containsValue(found.time().text()))
                 .map(all -> new Found(found.place(), found.start(), found.end(), fields.timeInLog(number, all)))
                 .orElse(found);

@@ -34,7 +34,7 @@ record Logfmt(String key, int valueStart, int valueEnd) {
 
     /** Returns the value of the first pair with this key. */
     static Optional<String> value(String line, String key) {
-        return first(line, pair -> Optional.of(pair).filter(any -> pair.key.equalsIgnoreCase(key)))
+        return first(line, pair -> Optional.of(pair).filter(found -> found.key.equalsIgnoreCase(key)))
                 .map(pair -> line.substring(pair.valueStart, pair.valueEnd).replaceAll("\\\\([\"\\\\])", "$1"));
     }
 

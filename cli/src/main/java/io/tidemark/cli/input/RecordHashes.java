@@ -51,7 +51,9 @@ public final class RecordHashes {
                 milestones.add(beforeLast());
             }
         }
-        first = count == 0 ? record : first;
+        if (count == 0) {
+            first = record;
+        }
         last = record;
         count++;
     }

@@ -127,7 +127,10 @@ final class RecordStarts {
             throw doubt(new Line(number, line, other.hasZone() && !other.place().isInObject()));
         }
         if (verdict == Verdict.CONTINUES_RECORD) {
-            firstJoinedOther = joinedOthers++ == 0 ? number : firstJoinedOther;
+            if (joinedOthers == 0) {
+                firstJoinedOther = number;
+            }
+            joinedOthers++;
             if (found.place() != Place.AFTER_LABEL) {
                 noteSuspect(number, line);
             }
@@ -241,13 +244,17 @@ final class RecordStarts {
         if (object.isPresent() && timeMs <= Math.max(times.nowMs(), previousMs + UNRELATED_MS)) {
             return Verdict.DOUBT;
         }
-        object = object.or(() -> Optional.of(line));
+        if (object.isEmpty()) {
+            object = Optional.of(line);
+        }
         objectMs = Math.min(objectMs, timeMs);
         return Verdict.CONTINUES_RECORD;
     }
 
     private void endRecord(long nextMs) {
-        object.filter(any -> objectMs <= nextMs).ifPresent(line -> badRows.doubt(doubt(line)));
+        if (object.isPresent() && objectMs <= nextMs) {
+            badRows.doubt(doubt(object.get()));
+        }
         object = Optional.empty();
         objectMs = Long.MAX_VALUE;
     }
@@ -310,7 +317,9 @@ final class RecordStarts {
         unconfirmed = verdict == Verdict.BEGINS_RECORD_IF_SORTED
                 ? Optional.of(new Line(number, line, Style.of(found).hasZone()))
                 : Optional.empty();
-        splitOthers += isOther ? 1 : 0;
+        if (isOther) {
+            splitOthers++;
+        }
         recordLine = line;
         recordTimeEnd = found.end();
         if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLike(recordLine, banner.text()))) {

@@ -110,7 +110,7 @@ final class RepeatedHours {
         }
         Run ended = Objects.requireNonNull(run);
         run = null;
-        Optional<Order> order = decidingOrder(ended).filter(any -> found.size() < MAX_DECIDED_RUNS);
+        Optional<Order> order = found.size() < MAX_DECIDED_RUNS ? decidingOrder(ended) : Optional.empty();
         order.ifPresent(deciding -> found.put(ended.firstLine(), deciding));
         if (order.isEmpty() && choice.isEmpty()) {
             badRows.doubt(new TimeDoubt(

@@ -147,7 +147,9 @@ final class TextBesideTime {
                 || line.startsWith(" [", found.end())) {
             return;
         }
-        firstShortOffset = firstShortOffset.or(() -> Optional.of(zone));
+        if (firstShortOffset.isEmpty()) {
+            firstShortOffset = Optional.of(zone);
+        }
         String first = firstShortOffset.orElseThrow().name();
         if (Math.abs(Integer.parseInt(zone.name()) - Integer.parseInt(first)) > 1) {
             throw new TimeDoubt(
@@ -162,8 +164,8 @@ final class TextBesideTime {
     private void requireOneKindOfClock(long number, Found found) {
         String time = found.time().text();
         boolean endsWithHalf = time.endsWith("M") || time.endsWith("m");
-        if (hasHalf.computeIfAbsent(found.time().form(), any -> endsWithHalf) != endsWithHalf
-                && options.otherTimes.isEmpty()) {
+        boolean firstEndsWithHalf = hasHalf.computeIfAbsent(found.time().form(), any -> endsWithHalf);
+        if (firstEndsWithHalf != endsWithHalf && options.otherTimes.isEmpty()) {
             throw new TimeDoubt(
                     number,
                     time,
@@ -194,7 +196,9 @@ final class TextBesideTime {
             throw readInPart(number, line, found, line.substring(found.end()).strip());
         }
         // A line that ends with its date is rather a part of a message. It does not count against the other lines.
-        datesWithoutText += line.substring(found.end()).isBlank() ? 1 : 0;
+        if (line.substring(found.end()).isBlank()) {
+            datesWithoutText++;
+        }
         Matcher clock = CLOCK_ANYWHERE.matcher(line);
         if (clock.region(found.end(), line.length()).find()
                 || clock.region(0, Math.min(found.start(), found.end())).find()) {
@@ -205,12 +209,12 @@ final class TextBesideTime {
             if (clock.group("count") != null && !before.equals(lastDate)) {
                 return;
             }
-            clockElsewhere = clockElsewhere.or(() -> Optional.of(new TimeDoubt(
-                            number,
-                            found.time().text(),
-                            "is only a date, and "
-                                    + InputException.quote(clock.group().strip()) + " may be its time of day." + IGNORE)
-                    .withExample(line.substring(found.start()))));
+            if (clockElsewhere.isEmpty()) {
+                String other = InputException.quote(clock.group().strip());
+                String problem = "is only a date, and " + other + " may be its time of day." + IGNORE;
+                TimeDoubt doubt = new TimeDoubt(number, found.time().text(), problem);
+                clockElsewhere = Optional.of(doubt.withExample(line.substring(found.start())));
+            }
         }
     }
 
@@ -250,7 +254,9 @@ final class TextBesideTime {
         Optional<String> doubt = near.filter(zone -> times.isChangedBy(time, zone))
                 .map(Zone::name)
                 .or(() -> zones.unknownAfter(line, end));
-        recordsWithZone += near.isPresent() || doubt.isPresent() ? 1 : 0;
+        if (near.isPresent() || doubt.isPresent()) {
+            recordsWithZone++;
+        }
         doubt.ifPresent(text -> noteUnreadZone(number, time, text, zones.isReadable(line, end)));
         return time;
     }
@@ -259,8 +265,12 @@ final class TextBesideTime {
         if (SIGNED_NUMBER.matcher(text).matches()) {
             signedNumbers.accept(Integer.parseInt(text));
         }
-        paddedOffsets += PADDED_OFFSET.matcher(text).matches() ? 1 : 0;
-        repeatedZones += text.equals(lastZone) ? 1 : 0;
+        if (PADDED_OFFSET.matcher(text).matches()) {
+            paddedOffsets++;
+        }
+        if (text.equals(lastZone)) {
+            repeatedZones++;
+        }
         lastZone = text;
         if (zoneNearby.isEmpty()) {
             zoneNearby = Optional.of(new TimeDoubt(
@@ -295,12 +305,18 @@ final class TextBesideTime {
 
     /** Returns the doubt that all lines together raise. */
     Optional<InputException> finish() {
+        if (clockElsewhere.isPresent() && isNearlyAll(datesWithClockElsewhere, records - datesWithoutText)) {
+            return clockElsewhere;
+        }
+        if (fractionBeforeComma.isPresent() && hasNumberAfterComma) {
+            return Optional.of(fractionBeforeComma.get());
+        }
         boolean isSteady = (long) signedNumbers.getMax() - signedNumbers.getMin() <= 1;
-        return clockElsewhere
-                .filter(any -> isNearlyAll(datesWithClockElsewhere, records - datesWithoutText))
-                .or(() -> fractionBeforeComma.filter(any -> hasNumberAfterComma))
-                .or(() -> zoneNearby.filter(any -> options.trial.isEmpty()
-                        && (isZoneRepeated() || (isSteady && isNearlyAll(recordsWithZone, records)))));
+        boolean mayBeZone = isZoneRepeated() || (isSteady && isNearlyAll(recordsWithZone, records));
+        if (zoneNearby.isPresent() && options.trial.isEmpty() && mayBeZone) {
+            return Optional.of(zoneNearby.get());
+        }
+        return Optional.empty();
     }
 
     Optional<String> note() {

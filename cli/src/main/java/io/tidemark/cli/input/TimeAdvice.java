@@ -96,7 +96,10 @@ final class TimeAdvice {
                 .ifPresent(any -> all.add(orders.stream()
                         .map(order -> forShell(order.format().orElseThrow()))
                         .collect(Collectors.joining(" or ", "--time-format ", ""))));
-        return (first.needsDate() ? all.add("the --date of the first line") : all).toString();
+        if (first.needsDate()) {
+            all.add("the --date of the first line");
+        }
+        return all.toString();
     }
 
     /** Returns whether the text may have a date at this position. */
@@ -226,7 +229,9 @@ final class TimeAdvice {
                         formats(Optional.empty(), loose.get()),
                         formats(Optional.of(regex(line, start, shape(loose.get()))), loose.get()));
             }
-            date = date.or(() -> known.map(WrittenTime::text));
+            if (date.isEmpty()) {
+                date = known.map(WrittenTime::text);
+            }
         }
         Matcher epoch = EPOCH.matcher(line);
         if (epoch.find()) {
@@ -241,7 +246,7 @@ final class TimeAdvice {
             return byRegex("^(?=.*?(?<date>" + shape(date.get()) + ")).*?(?<time>" + CLOCK_REGEX + ")");
         }
         Optional<String> place =
-                Optional.of(regex(line, clock.start(), CLOCK_REGEX)).filter(any -> clock.start() > 1);
+                clock.start() > 1 ? Optional.of(regex(line, clock.start(), CLOCK_REGEX)) : Optional.empty();
         return Stream.of(List.of(new Options(place, Optional.empty(), true)));
     }
 

@@ -79,7 +79,9 @@ final class TimeAndKeyFields {
         Optional<String> key = options.key.flatMap(field);
         hasRecords = true;
         hasSeenKey |= key.isPresent();
-        withoutKey += options.key.isPresent() && key.orElse("").isEmpty() ? 1 : 0;
+        if (options.key.isPresent() && key.orElse("").isEmpty()) {
+            withoutKey++;
+        }
         return key.filter(text -> !text.isEmpty()).map(Bytes::utf8);
     }
 
@@ -140,7 +142,7 @@ final class TimeAndKeyFields {
 
     /** Returns the field that was found to have the time. */
     Optional<String> foundField() {
-        return timeFields.stream().findFirst().filter(any -> options.time.isEmpty());
+        return options.time.isEmpty() ? timeFields.stream().findFirst() : Optional.empty();
     }
 
     List<String> notes() {
@@ -199,13 +201,16 @@ final class TimeAndKeyFields {
 
     /** A name such as "Time (UTC)" or "sent_utc" says what the times in the field mean. */
     private void readZoneInName(String name) {
+        if (options.zone.isPresent()) {
+            return;
+        }
         Matcher zone = ZONE_IN_NAME.matcher(name);
-        while (options.zone.isEmpty() && zone.find()) {
+        while (zone.find()) {
             String found = zone.group().toUpperCase(Locale.ROOT);
             if (found.equals("UTC") || found.equals("GMT")) {
                 times.assumeZone(ZoneOffset.UTC);
-            } else {
-                zoneInName = zoneInName.or(() -> spellings.zones().whole(found));
+            } else if (zoneInName.isEmpty()) {
+                zoneInName = spellings.zones().whole(found);
             }
         }
     }

@@ -145,7 +145,7 @@ final class TimeParser {
 
     /** Returns the text of the first time, if the times have no year or no date. */
     Optional<String> firstUndatedTime() {
-        return firstTime.filter(any -> lastWithoutYear.isPresent() || lastWithoutDate.isPresent());
+        return lastWithoutYear.isPresent() || lastWithoutDate.isPresent() ? firstTime : Optional.empty();
     }
 
     /** Call this after the last time. Returns how later passes must read the file. */

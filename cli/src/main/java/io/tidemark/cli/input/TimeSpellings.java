@@ -297,12 +297,11 @@ final class TimeSpellings {
         if (!text.startsWith("-", start + 4) || !text.startsWith(":", end - 3) || end > text.length()) {
             return Optional.empty();
         }
-        for (int at = end + 1;
-                text.startsWith(".", start + 19)
-                        && at < text.length()
-                        && text.charAt(at) >= '0'
-                        && text.charAt(at) <= '9'; ) {
-            end = ++at;
+        if (text.startsWith(".", end) && isDigit(text, end + 1)) {
+            end++;
+            while (isDigit(text, end)) {
+                end++;
+            }
         }
         if (!endsClearly(text, end)) {
             return Optional.empty();

@@ -27,18 +27,26 @@ final class ZipContent extends InputStream {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         try {
-            if (!hasBegun && !openNextFile()) {
-                throw new EOFException();
+            if (!hasBegun) {
+                hasBegun = openNextFile();
+                if (!hasBegun) {
+                    throw new EOFException();
+                }
             }
-            hasBegun = true;
             int count = zip.read(target, offset, length);
-            if (count < 0 && openNextFile()) {
-                throw new InputException("this is a zip file with several files, as an Excel workbook also is. Unpack"
-                        + " it, or export it as CSV.");
+            if (count < 0) {
+                requireNoFurtherFile();
             }
             return count;
         } catch (EOFException | ZipException _) {
             throw new InputException("the zip file is incomplete, damaged or encrypted. Unpack it, or get it again.");
+        }
+    }
+
+    private void requireNoFurtherFile() throws IOException {
+        if (openNextFile()) {
+            throw new InputException("this is a zip file with several files, as an Excel workbook also is."
+                    + " Unpack it, or export it as CSV.");
         }
     }
 

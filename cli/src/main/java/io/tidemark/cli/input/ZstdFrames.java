@@ -39,7 +39,10 @@ final class ZstdFrames extends InputStream {
     /** Returns false at the end of the file. */
     private boolean fill() throws IOException {
         while (!unpacked.hasRemaining()) {
-            boolean hasEnded = !packed.hasRemaining() && !readBlock();
+            boolean hasEnded = false;
+            if (!packed.hasRemaining()) {
+                hasEnded = !readBlock();
+            }
             if (hasEnded && !isInFrame) {
                 return false;
             }
@@ -49,7 +52,8 @@ final class ZstdFrames extends InputStream {
                 throw new InputException("the zstd file is damaged, or was packed with --long (" + e.getMessage()
                         + "). Get it again, or unpack it with zstd -d.");
             }
-            if (!unpacked.flip().hasRemaining() && hasEnded && isInFrame) {
+            unpacked.flip();
+            if (!unpacked.hasRemaining() && hasEnded && isInFrame) {
                 throw new InputException("the zstd file is incomplete. Get it again.");
             }
         }

@@ -96,9 +96,11 @@ final class Comparison {
     private static Comparison of(CheckedFile file, LoadHistory history, Optional<LoadHistory.LastLoad> last) {
         history.recall(OldFiles.keysOf(file.hashes()));
         Comparison comparison = new Comparison(file, history, last);
-        return comparison.loaded.filter(history::completeAfter).isPresent()
-                ? new Comparison(file, history, last)
-                : comparison;
+        if (comparison.loaded.isEmpty()) {
+            return comparison;
+        }
+        boolean hasReadMore = history.completeAfter(comparison.loaded.get());
+        return hasReadMore ? new Comparison(file, history, last) : comparison;
     }
 
     private Comparison(CheckedFile file, LoadHistory history, Optional<LoadHistory.LastLoad> last) {

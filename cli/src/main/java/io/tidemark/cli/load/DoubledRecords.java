@@ -103,12 +103,16 @@ final class DoubledRecords {
         if (!stepsBack.isEmpty()) {
             records.accept((number, input) -> {
                 String identity = input.exportedIdentity();
-                if (stepsBack.contains(identity) && !seen.add(identity) && number > loaded) {
+                if (!stepsBack.contains(identity)) {
+                    return;
+                }
+                boolean isRepeated = !seen.add(identity);
+                if (isRepeated && number > loaded) {
                     lines.accept(input.line());
                 }
             });
         }
-        return Optional.of(lines.getMin()).filter(any -> lines.getCount() > 0);
+        return lines.getCount() > 0 ? Optional.of(lines.getMin()) : Optional.empty();
     }
 
     private void add(InputRecord input, boolean isNew) {
@@ -135,8 +139,12 @@ final class DoubledRecords {
                 String hash = hash(stored.partition(), asWritten(stored));
                 // If the file is an export of this very topic, the stored record is the exported one.
                 String place = isFromOtherPlace.test(stored) ? stored.partition() + "/" + stored.offset() : "";
-                return Optional.ofNullable(newLines.get(place + hash))
-                        .filter(line -> loadedCopies.merge(hash, -1, Integer::sum) < 0);
+                Long line = newLines.get(place + hash);
+                if (line == null) {
+                    return Optional.empty();
+                }
+                int copiesLeft = loadedCopies.merge(hash, -1, Integer::sum);
+                return copiesLeft < 0 ? Optional.of(line) : Optional.empty();
             });
         }
         newLines.clear();

@@ -121,10 +121,8 @@ record FirstPass(
             return check(file, wholeLines, true);
         } catch (InputException e) {
             // A JSON document is not made of lines, and a row of CSV can have several.
-            return Optional.of(size)
-                    .filter(all -> all > wholeLines)
-                    .flatMap(all -> tryCheck(file, all, false))
-                    .filter(checked -> checked.summary().format() == InputFormat.JSON)
+            Optional<CheckedFile> whole = size > wholeLines ? tryCheck(file, size, false) : Optional.empty();
+            return whole.filter(checked -> checked.summary().format() == InputFormat.JSON)
                     .or(() -> LineEnds.startOfOpenQuote(file.firstBytes(wholeLines))
                             .flatMap(wholeRows -> tryCheck(file, wholeRows, true))
                             .filter(checked -> List.of(InputFormat.CSV, InputFormat.TSV)

@@ -84,9 +84,13 @@ final class Follower {
         // Each pipe has the same name.
         Optional<LoadHistory.LastLoad> last = history.lastLoad(path);
         boolean isPipe = first.filter(SourceFile::isPipe).isPresent();
-        last.filter(any -> !isPipe).flatMap(LoadHistory.LastLoad::decision).ifPresent(this::settle);
+        if (!isPipe) {
+            last.flatMap(LoadHistory.LastLoad::decision).ifPresent(this::settle);
+        }
         isRunning = isPipe || last.isPresent();
-        last.ifPresent(any -> loader.takeEqualRowsAsNew());
+        if (last.isPresent()) {
+            loader.takeEqualRowsAsNew();
+        }
         if (history.firstSeen(SourceFile.name(path)).isEmpty()) {
             Instant modified = first.map(SourceFile::modified).orElseGet(pace::now);
             loader.notes().write(LoadHistory.seenNote(SourceFile.name(path), modified));
@@ -172,7 +176,9 @@ final class Follower {
             return Optional.empty();
         } catch (InputException e) {
             boolean mayPass = mayPassWithMoreLines(e, file, wasRunning);
-            untimedSince = untimedSince.or(() -> Optional.of(pace.now()));
+            if (untimedSince.isEmpty()) {
+                untimedSince = Optional.of(pace.now());
+            }
             if ((!mayPass || pace.hasPassed(MAX_BANNER_TIME, untimedSince.get())) && isPipeWithoutTimes(file)) {
                 useArrivalTimes();
                 return loadWholeLines(file);
@@ -320,7 +326,11 @@ final class Follower {
         for (RotatedFiles.Found found : files) {
             boolean isCurrent =
                     current.filter(file -> file.is(found.attributes())).isPresent();
-            if (!isCurrent && !loadedStates.contains(found.state()) && loadRotated(found)) {
+            if (isCurrent || loadedStates.contains(found.state())) {
+                continue;
+            }
+            boolean isDone = loadRotated(found);
+            if (isDone) {
                 loadedStates.add(found.state());
             }
         }

@@ -127,7 +127,9 @@ final class GrowingEnd {
         }
         if (loaded.after(hashes.count(), record).isPresent()) {
             changedAt = pace.now();
-            firstCollectedAt = collected.isEmpty() ? changedAt : firstCollectedAt;
+            if (collected.isEmpty()) {
+                firstCollectedAt = changedAt;
+            }
             collected.add(record);
             collectedBytes += record.record().payloadBytes();
         }

@@ -133,7 +133,10 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
                 .put("growth", growth.name())
                 .put("bytes", whole.size())
                 .put("sha256", whole.hash());
-        return stem.equals(whole) ? json : json.put("stem_bytes", stem.size()).put("stem_sha256", stem.hash());
+        if (!stem.equals(whole)) {
+            json.put("stem_bytes", stem.size()).put("stem_sha256", stem.hash());
+        }
+        return json;
     }
 
     static LastValue decode(JsonNode json) {

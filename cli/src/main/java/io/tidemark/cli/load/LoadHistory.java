@@ -156,7 +156,10 @@ final class LoadHistory {
         outerNotes.forEach((hash, note) -> {
             ObjectNode copy = note.<ObjectNode>deepCopy().remove(List.of("topic_name", "topic_id"));
             if (!note.has("to") || !isOld.test(note)) {
-                notes.add(note.has("old") ? copy : copy.put("continued", children.containsKey(hash) || !isKnown(hash)));
+                if (!note.has("old")) {
+                    copy.put("continued", children.containsKey(hash) || !isKnown(hash));
+                }
+                notes.add(copy);
                 kept.addAll(List.of(hash, note.path("file").asText()));
                 return;
             }
@@ -321,7 +324,9 @@ final class LoadHistory {
         }
         addReading(part.to().hash(), note);
         parts.put(part.to().hash(), part);
-        offsets = note.get("offsets") instanceof ObjectNode noted ? noted : offsets;
+        if (note.get("offsets") instanceof ObjectNode noted) {
+            offsets = noted;
+        }
         addMarks(note.path("origin"));
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(note.path("modified").asText());
@@ -337,7 +342,8 @@ final class LoadHistory {
                         Optional.of(modified),
                         decision,
                         Optional.ofNullable(note.get(FIRST_LINE)).map(JsonNode::asText)));
-        if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
+        int childCount = children.merge(parent, 1, Integer::sum);
+        if (childCount == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
             finished.add(parent);
             continued.add(parent);

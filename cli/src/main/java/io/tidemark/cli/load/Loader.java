@@ -212,7 +212,9 @@ final class Loader {
 
     /** The later files of a feed are its own, whatever other directories have. */
     void takeEqualRowsAsNew() {
-        equalRows = equalRows.or(() -> Optional.of(EqualRows.NEW));
+        if (equalRows.isEmpty()) {
+            equalRows = Optional.of(EqualRows.NEW);
+        }
     }
 
     /**
@@ -372,7 +374,9 @@ final class Loader {
             } else {
                 Optional<Part> begun =
                         begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), comparison.newRecords());
-                written += begun.map(part -> complete(file, part)).orElse(0L);
+                if (begun.isPresent()) {
+                    written += complete(file, begun.get());
+                }
             }
         }
         throw new CommandFailure("Too many other loads write to " + topic.name() + " at the same time.");

@@ -75,10 +75,12 @@ record NoteSummary(List<Long> pieces, String pageToken) {
                 + HEADS_PER_PAGE + "&from=" + fromMs + "&to=" + toMs + "&contains="
                 + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
         String token = "";
-        for (boolean hasMore = fromMs < toMs; hasMore && records.size() < HEADS_PER_PAGE; hasMore = !token.isEmpty()) {
+        boolean hasMore = fromMs < toMs;
+        while (hasMore && records.size() < HEADS_PER_PAGE) {
             RecordPage page = api.get(query + "&page_token=" + token, RecordPage.class);
             records.addAll(page.data());
             token = page.nextPageToken().orElse("");
+            hasMore = !token.isEmpty();
         }
         Optional<JsonNode> last = records.stream().reduce((older, newer) -> newer);
         Optional<JsonNode> head = last.map(record -> record.at("/value/data"));

@@ -54,12 +54,12 @@ record Report(PrintWriter out, PrintWriter err) {
                     file.source().path(),
                     "the file runs backwards: its newest records come first. A topic keeps this order, so a consumer"
                             + " or a later compaction takes the oldest value of a key for its last. Load the reversed file"
-                            + " with the same options into a new topic: " + cure(file.content()));
+                            + " with the same options into a new topic: " + reversingCommand(file.content()));
         }
     }
 
     /** awk gives the last line an end, without which tac would join it to another. */
-    private static String cure(InputFile file) {
+    private static String reversingCommand(InputFile file) {
         String load = " | tidemark load TOPIC -";
         return switch (file.summary().format()) {
             case CSV, TSV -> "(head -n 1 FILE; awk 'NR>1' FILE | tac)" + load;

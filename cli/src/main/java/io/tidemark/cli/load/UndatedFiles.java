@@ -57,7 +57,9 @@ final class UndatedFiles {
             if (file.summary().minTimestampMs() - latest.summary().maxTimestampMs() > MAX_GAP.toMillis()) {
                 refuse(latest, file, "would end more than half a year before", "--year");
             }
-            latest = file.summary().maxTimestampMs() > latest.summary().maxTimestampMs() ? file : latest;
+            if (file.summary().maxTimestampMs() > latest.summary().maxTimestampMs()) {
+                latest = file;
+            }
         }
     }
 

@@ -117,11 +117,11 @@ final class CursorFile implements AutoCloseable {
     }
 
     private CommandFailure failure(IOException problem) {
-        String reason = problem instanceof NoSuchFileException
-                ? "its directory does not exist"
-                : problem instanceof AccessDeniedException
-                        ? "you need the right to write it and its directory"
-                        : String.valueOf(problem.getMessage());
+        String reason = switch (problem) {
+            case NoSuchFileException _ -> "its directory does not exist";
+            case AccessDeniedException _ -> "you need the right to write it and its directory";
+            default -> String.valueOf(problem.getMessage());
+        };
         return new CommandFailure("The cursor file " + typed + " cannot be used: " + reason + ".");
     }
 

@@ -189,7 +189,8 @@ public final class HistogramCommand implements Runnable {
         try (Progress progress = new Progress(err);
                 SplitPages splits = new SplitPages(api, route, /* addsUp= */ true, parallel.requests)) {
             SplitProgress bytes = new SplitProgress(progress, err);
-            for (long ofChain = 0; !page.isLast(); ) {
+            long ofChain = 0;
+            while (!page.isLast()) {
                 ofChain = Math.max(ofChain, total(page.fields()));
                 long counted = ofChain + total(ofSplits.sum());
                 progress.show(() -> "counting: " + counted + " records"

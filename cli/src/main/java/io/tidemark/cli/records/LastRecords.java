@@ -65,7 +65,9 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
             Map<Integer, Long> ends = page.endOffsets();
             partitions.forEach(partition -> partition.passUpTo(ends.getOrDefault(partition.number(), 0L)));
             for (ReadRecord record : page.records()) {
-                oldestMs = read.size() < count ? Math.min(oldestMs, record.timestampMs()) : oldestMs;
+                if (read.size() < count) {
+                    oldestMs = Math.min(oldestMs, record.timestampMs());
+                }
                 hasPassed |= Math.max(-1, record.timestampMs()) < oldestMs;
                 read.add(record);
             }
@@ -76,17 +78,28 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
         Collections.reverse(read);
         Map<Integer, List<ReadRecord>> found = read.stream().collect(Collectors.groupingBy(ReadRecord::partition));
         partitions.forEach(partition -> found.putIfAbsent(partition.number(), List.of()));
-        for (int i = partitions.size() - 1, missing = hasPassed ? 0 : count; i >= 0 && missing > 0; i--) {
+        if (!hasPassed) {
+            readEachFromLast(partitions, oldestMs, found);
+        }
+        if (!hasAll) {
+            removeCutShort(found, query, hasPassed ? oldestMs : Math.min(oldestMs, Long.MAX_VALUE - 1) + 1);
+        }
+        return found;
+    }
+
+    /**
+     * Reads the partitions one by one, from the highest number down, until they have given enough records with this
+     * timestamp or a later one.
+     */
+    private void readEachFromLast(List<PartitionTail> partitions, long oldestMs, Map<Integer, List<ReadRecord>> found) {
+        int missing = count;
+        for (int i = partitions.size() - 1; i >= 0 && missing > 0; i--) {
             List<ReadRecord> own = partitions.get(i).last(count);
             found.put(partitions.get(i).number(), own);
             for (int j = own.size() - 1; j >= 0 && own.get(j).timestampMs() >= oldestMs; j--) {
                 missing--;
             }
         }
-        if (!hasAll) {
-            removeCutShort(found, query, hasPassed ? oldestMs : Math.min(oldestMs, Long.MAX_VALUE - 1) + 1);
-        }
-        return found;
     }
 
     /**

@@ -68,12 +68,11 @@ record MisreadValues(NewestRecords newest, ConditionOptions conditions) {
         }
         List<String> withPoint =
                 texts(condition).filter(text -> text.matches("-?\\d*\\.\\d+")).toList();
-        return withPoint.stream()
-                .findFirst()
-                .filter(any -> withPoint.stream().allMatch(text -> text.matches("-?[1-9]\\d{0,2}\\.\\d{3}")))
-                .map(example ->
-                        "In " + condition.path() + ", the point of \"" + example + "\" counts as the decimal separator."
-                                + " If it separates thousands, add --decimal-mark comma.");
+        if (withPoint.isEmpty() || !withPoint.stream().allMatch(text -> text.matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
+            return Optional.empty();
+        }
+        return Optional.of("In " + condition.path() + ", the point of \"" + withPoint.getFirst()
+                + "\" counts as the decimal separator. If it separates thousands, add --decimal-mark comma.");
     }
 
     private Stream<String> texts(Condition condition) {

@@ -51,8 +51,11 @@ final class NewestRecords {
                             .mapToLong(Long::longValue)
                             .sum()
                     <= SMALL_TOPIC_OFFSETS;
-            sample = Optional.of(
-                    new RecordSample((isRangeEmpty ? read(query.remove(List.of("from", "to"))) : page).records()));
+            if (isRangeEmpty) {
+                query.remove(List.of("from", "to"));
+                page = read(query);
+            }
+            sample = Optional.of(new RecordSample(page.records()));
         }
         return sample.get();
     }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
@@ -76,19 +77,24 @@ final class RangePrinter {
 
     /** Prints the first or newest records by timestamp. In a compacted topic, the written order decides the state of a key. */
     long printByTime(long limit) {
-        TimeRanking.Reader reader = (query, wanted, sink) -> read(
-                        selection.forRanking(query),
-                        Optional.empty(),
-                        wanted,
-                        /* follows= */ false,
-                        records -> isCompacted ? print(records) : sink.test(records))
-                || isCompacted;
         try {
-            new TimeRanking(selection.query(), reader, TimeRanking.MAX_BYTES).print(limit, this::print);
+            new TimeRanking(selection.query(), this::readForRanking, TimeRanking.MAX_BYTES).print(limit, this::print);
         } finally {
             uncompared.print();
         }
         return printed;
+    }
+
+    /** The records of a compacted topic are printed at once, so the ranking gets none and ends after one read. */
+    private boolean readForRanking(ObjectNode query, long wanted, Predicate<List<ReadRecord>> ranking) {
+        Predicate<List<ReadRecord>> sink = records -> {
+            if (isCompacted) {
+                return print(records);
+            }
+            return ranking.test(records);
+        };
+        boolean hasEnded = read(selection.forRanking(query), Optional.empty(), wanted, /* follows= */ false, sink);
+        return hasEnded || isCompacted;
     }
 
     /** Reads up to the limit, or until the sink returns false. Returns whether it has come to the end of the range. */
@@ -111,12 +117,14 @@ final class RangePrinter {
                         maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
-            for (boolean goesOn = true; goesOn; ) {
+            boolean goesOn = true;
+            while (goesOn) {
                 Page page = pages.take(limit - count);
                 isCompacted |= isFirstQuery && page.fields().compacted();
                 List<ReadRecord> records =
                         page.records().subList(0, (int) Math.min(page.records().size(), limit - count));
-                long read = count += records.size();
+                count += records.size();
+                long read = count;
                 boolean isCaughtUp = page.isCaughtUp();
                 goesOn = page.nextToken().isPresent() && read < limit && (follows || !isCaughtUp || !knowsTheEnd);
                 knowsTheEnd |= isCaughtUp;

@@ -251,13 +251,15 @@ public final class ReadCommand implements Runnable {
         ApiClient api = connection.connect();
         SearchHints hints = new SearchHints(api, range.source, selected, filter, conditions);
         // The hints explain a whole answer, and a later run has only a part.
-        Optional<SearchHints> firstHints = Optional.of(hints)
-                .filter(any -> place.filter(ReadPlace::isResumed).isEmpty());
+        boolean isResumed = place.filter(ReadPlace::isResumed).isPresent();
+        Optional<SearchHints> firstHints = isResumed ? Optional.empty() : Optional.of(hints);
         long count;
         try {
-            count = offset.isPresent() && !needsRange
-                    ? readFrom(api, offset.get(), printer)
-                    : readRange(api, selected, printer, firstHints, place);
+            if (offset.isPresent() && !needsRange) {
+                count = readFrom(api, offset.get(), printer);
+            } else {
+                count = readRange(api, selected, printer, firstHints, place);
+            }
         } finally {
             // A read that follows gets these records when their transaction has ended.
             if (!follow) {
@@ -323,7 +325,8 @@ public final class ReadCommand implements Runnable {
                 return count.addAndGet(wanted.size()) < limit;
             }
         });
-        if (mixer.readToEnds(!order.equalsIgnoreCase("partition")) && follow) {
+        boolean wantsMore = mixer.readToEnds(!order.equalsIgnoreCase("partition"));
+        if (wantsMore && follow) {
             mixer.follow();
         }
         return count.get();
@@ -351,9 +354,12 @@ public final class ReadCommand implements Runnable {
                 printer.pageForm(filter.isSearch() || !conditions.parameters().isEmpty()));
         RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place, parallel.requests);
         boolean isFirstFromATime = query.has("from") && !query.has("follow") && order.equalsIgnoreCase("time");
-        long count = limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)
-                ? run.printByTime(limit)
-                : run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow);
+        long count;
+        if (limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)) {
+            count = run.printByTime(limit);
+        } else {
+            count = run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow);
+        }
         hasGaps = run.hasGaps();
         uncompared = Optional.of(run.uncompared());
         return count;

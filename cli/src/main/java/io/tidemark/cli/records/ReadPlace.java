@@ -162,14 +162,14 @@ final class ReadPlace implements AutoCloseable {
 
     /** Prints the first records of a page, or all, and moves behind them. */
     void move(Page page, List<ReadRecord> records, Consumer<List<ReadRecord>> print) {
-        for (int from = 0; from == 0 || from < records.size(); from += RECORDS_AT_ONCE) {
+        // An empty page takes a step too, because it moves the token.
+        int from = 0;
+        do {
             int to = Math.min(records.size(), from + RECORDS_AT_ONCE);
-            step(
-                    page,
-                    records.subList(from, to),
-                    /* isWhole= */ to == page.records().size(),
-                    print);
-        }
+            boolean isWhole = to == page.records().size();
+            step(page, records.subList(from, to), isWhole, print);
+            from = to;
+        } while (from < records.size());
     }
 
     private void step(Page page, List<ReadRecord> records, boolean isWhole, Consumer<List<ReadRecord>> print) {

@@ -162,7 +162,9 @@ final class RecordPrinter {
     }
 
     synchronized void print(List<ReadRecord> records) {
-        example = example.or(() -> records.stream().findFirst());
+        if (example.isEmpty()) {
+            example = records.stream().findFirst();
+        }
         if (!hasHeader && (format == Format.CSV || !records.isEmpty())) {
             hasHeader = true;
             printHeader(records);

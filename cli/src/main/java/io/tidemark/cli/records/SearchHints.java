@@ -88,8 +88,8 @@ final class SearchHints {
         if (!hints.isEmpty()) {
             return Optional.empty();
         }
-        String otherwise =
-                filter.advice().filter(any -> conditions.parameters().isEmpty()).orElse("No records match.");
+        Optional<String> advice = conditions.parameters().isEmpty() ? filter.advice() : Optional.empty();
+        String otherwise = advice.orElse("No records match.");
         try {
             RecordSample sample = newest.sample();
             return conditions
@@ -132,7 +132,7 @@ final class SearchHints {
                 .distinct()
                 .forEach(field -> missingField(field)
                         .or(() -> textField(field))
-                        .or(() -> hiddenField(field.path(), field.path()).filter(any -> otherFields.contains(field)))
+                        .or(() -> hiddenOtherField(field))
                         .ifPresent(hints::add));
         if (hints.isEmpty()) {
             otherCase.inOlderRecords().ifPresent(hints::add);
@@ -164,6 +164,10 @@ final class SearchHints {
                 + " is a number in recent records, such as " + values.getFirst() + ".");
     }
 
+    private Optional<String> hiddenOtherField(Wanted field) {
+        return otherFields.contains(field) ? hiddenField(field.path(), field.path()) : Optional.empty();
+    }
+
     private Optional<String> hiddenField(String part, String typed) {
         if (!part.equals("key") || !newest.sample().paths().contains("value.key")) {
             return Optional.empty();
@@ -173,13 +177,15 @@ final class SearchHints {
 
     private Optional<String> otherField(Condition condition) {
         String word = condition.typed();
-        return Optional.of(
-                        condition.with(condition.operator(), word) + " compares with the text " + NODES.textNode(word)
-                                + ", and not with the field " + word + ". A condition cannot compare two fields.")
-                .filter(any -> !condition.isKey()
-                        && word.matches("[\\pL_@$].*")
-                        && condition.value().isTextual()
-                        && newest.sample().paths().contains(Condition.fullPath(word)));
+        boolean mayBeField = !condition.isKey()
+                && word.matches("[\\pL_@$].*")
+                && condition.value().isTextual();
+        if (!mayBeField || !newest.sample().paths().contains(Condition.fullPath(word))) {
+            return Optional.empty();
+        }
+        return Optional.of(condition.with(condition.operator(), word) + " compares with the text "
+                + NODES.textNode(word) + ", and not with the field " + word
+                + ". A condition cannot compare two fields.");
     }
 
     /** @param isOneMet whether a record is known to match one of the patterns */
@@ -239,12 +245,14 @@ final class SearchHints {
         Stream.of("<", ">=")
                 .forEach(side ->
                         comparable.addObject().putArray(operator).add(side).add(bound));
+        if (newest.sampleHas(field.path(), comparable).orElse(true)) {
+            return Optional.empty();
+        }
         String example = values.get(0).asText().replaceFirst("(?s)^(.{" + MAX_SHOWN_CHARS + "}).+", "$1…");
         boolean isDate = bound.asText().matches("\\d{4}-.*");
         return Optional.of("The field " + field.name() + " is a string, such as \"" + example
-                        + "\". The search cannot compare that with " + bound.asText() + "."
-                        + (isDate ? " To select records by their timestamp, use --from and --to." : ""))
-                .filter(any -> !newest.sampleHas(field.path(), comparable).orElse(true));
+                + "\". The search cannot compare that with " + bound.asText() + "."
+                + (isDate ? " To select records by their timestamp, use --from and --to." : ""));
     }
 
     /** Java's serializers write a long, an int or a short as its bytes, the highest first. */

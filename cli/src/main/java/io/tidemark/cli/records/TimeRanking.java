@@ -62,7 +62,8 @@ final class TimeRanking {
     }
 
     void print(long limit, Consumer<List<ReadRecord>> printer) {
-        for (long left = limit; left > 0; left = best.size() < wanted ? 0 : left - wanted) {
+        long left = limit;
+        while (left > 0) {
             best.clear();
             bytes = 0;
             wanted = left;
@@ -72,6 +73,10 @@ final class TimeRanking {
             if (!best.isEmpty()) {
                 narrow(query, !isBackward, best.last().timestampMs(), /* isIncluded= */ true);
             }
+            if (best.size() < wanted) {
+                return;
+            }
+            left -= wanted;
         }
     }
 
@@ -80,31 +85,41 @@ final class TimeRanking {
         for (long limit = wanted; ; limit = 4 * read + MIN_RECORDS_OF_A_READ) {
             boolean isNarrowed = best.size() == wanted;
             read = 0;
-            if (reader.read(range, limit, records -> keep(records) || isNarrowed)) {
+            boolean hasEnded = reader.read(range, limit, records -> {
+                keep(records);
+                return isNarrowed || best.size() < wanted;
+            });
+            if (hasEnded) {
                 return;
             }
             if (isNarrowed) {
                 narrowFromTheOtherEnd(range);
             }
-            if (best.size() == wanted
-                    && !narrow(range, isBackward, best.last().timestampMs(), /* isIncluded= */ false)) {
-                return;
+            if (best.size() == wanted) {
+                boolean hasTimeLeft = narrow(range, isBackward, best.last().timestampMs(), /* isIncluded= */ false);
+                if (!hasTimeLeft) {
+                    return;
+                }
             }
         }
     }
 
-    /** Returns whether there is room for more. */
-    private boolean keep(List<ReadRecord> records) {
+    /** Adds the records to the candidates, and drops the worst candidates if there are too many records or bytes. */
+    private void keep(List<ReadRecord> records) {
         read += records.size();
         for (ReadRecord record : records) {
-            bytes += isNew(record) && best.add(record) ? sizeOf(record) : 0;
+            if (isNew(record)) {
+                boolean isAdded = best.add(record);
+                if (isAdded) {
+                    bytes += sizeOf(record);
+                }
+            }
             while (best.size() > wanted || (bytes > maxBytes && best.size() > 1)) {
                 bytes -= sizeOf(best.last());
                 best.pollLast();
                 wanted = best.size();
             }
         }
-        return best.size() < wanted;
     }
 
     private boolean isNew(ReadRecord record) {

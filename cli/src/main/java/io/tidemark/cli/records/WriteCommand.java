@@ -312,7 +312,14 @@ public final class WriteCommand implements Callable<Integer> {
         List<Failure> failures = counted(attempt);
         boolean isMissing =
                 !failures.isEmpty() && failures.get(0).problem().kafkaError().equals("UNKNOWN_TOPIC_OR_PARTITION");
-        return isMissing && written == 0 && ifEnd.orElse(0L) == 0 && createTopic() ? counted(attempt) : failures;
+        if (!isMissing || written != 0 || ifEnd.orElse(0L) != 0) {
+            return failures;
+        }
+        boolean isCreated = createTopic();
+        if (!isCreated) {
+            return failures;
+        }
+        return counted(attempt);
     }
 
     /** Sends the waiting lines, and notes which of them are stored. */
@@ -359,10 +366,11 @@ public final class WriteCommand implements Callable<Integer> {
             return new CommandFailure(reason
                     + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
         }
+        if (cause.thrown().isPresent() && (format.subjects().isEmpty() || !cause.blamesARecord())) {
+            return cause.thrown().get();
+        }
         String field = error.reason().isPresent() ? error.field().orElse("") + ": " : "";
-        return cause.thrown()
-                .filter(any -> format.subjects().isEmpty() || !cause.blamesARecord())
-                .orElse(new CommandFailure(place(cause.line().number()) + " was refused: " + field + reason));
+        return new CommandFailure(place(cause.line().number()) + " was refused: " + field + reason);
     }
 
     private void warn(String warning) {

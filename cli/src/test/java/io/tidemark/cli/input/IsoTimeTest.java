@@ -44,7 +44,9 @@ class IsoTimeTest {
                     .as(date + rest)
                     .hasToString(
                             spellings.at("[" + withSlashes + rest, 1).toString().replace(withSlashes, date));
-            found += spellings.at(date + rest, 0).isPresent() ? 1 : 0;
+            if (spellings.at(date + rest, 0).isPresent()) {
+                found++;
+            }
         }
         assertThat(found).isGreaterThan(10_000);
     }

@@ -19,6 +19,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -173,7 +174,9 @@ class RandomSpellingsTest {
             return;
         }
         assertThat(loaded.times()).as("%s", file).isEqualTo(file.times);
-        loadedUnusual += file.isOrdinary ? 0 : 1;
+        if (!file.isOrdinary) {
+            loadedUnusual++;
+        }
     }
 
     /** If the true times have an unknown spelling, continuations can be taken for the records. The notes must count all other lines. */
@@ -248,9 +251,11 @@ class RandomSpellingsTest {
         /** Some files cross the night in which the clocks go back. */
         private void chooseTimes(ZoneId zone, ChronoUnit precision) {
             Instant start = Instant.parse("2022-01-01T00:00:00Z").plusSeconds(random.nextInt(100_000_000));
-            Optional<Instant> change = Optional.ofNullable(zone.getRules().nextTransition(start))
-                    .filter(transition -> random.nextInt(4) == 0)
-                    .map(transition -> transition.getInstant().minus(90, ChronoUnit.MINUTES));
+            ZoneOffsetTransition transition = zone.getRules().nextTransition(start);
+            Optional<Instant> change = Optional.empty();
+            if (transition != null && random.nextInt(4) == 0) {
+                change = Optional.of(transition.getInstant().minus(90, ChronoUnit.MINUTES));
+            }
             Instant time = change.orElse(start);
             for (int left = change.isPresent() ? 40 : 2 + random.nextInt(10); left > 0; left--) {
                 times.add(time.truncatedTo(precision));

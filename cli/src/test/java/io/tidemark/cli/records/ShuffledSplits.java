@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -184,13 +183,16 @@ final class ShuffledSplits {
             query.append(
                     "&limit=" + Math.min(request.limit(), 1 + random.nextInt(60)) + "&max_bytes=" + request.bytes());
         }
-        splits += request.isPlan() ? 0 : 1;
+        if (!request.isPlan()) {
+            splits++;
+        }
         try {
-            Optional.of(send(query.toString()))
-                    .filter(any -> random.nextInt(20) > 0)
-                    .ifPresentOrElse(
-                            answer -> scheduler.answered(call, answer, nowMs),
-                            () -> scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs));
+            Page response = send(query.toString());
+            if (random.nextInt(20) > 0) {
+                scheduler.answered(call, response, nowMs);
+            } else {
+                scheduler.failed(call, new IllegalStateException("lost"), Trouble.TEMPORARY, nowMs);
+            }
         } catch (Refusal e) {
             // Without the sentence, only the name can tell of damage.
             Trouble trouble = Trouble.of(500, e.name, /* isTemporary= */ false);
