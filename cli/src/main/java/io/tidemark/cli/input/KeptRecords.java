@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** The records of one pass, in the {@link Spool}, so that later passes need not parse the file. */
+/** The parsed records of a file, stored in the {@link Spool} so that later passes do not have to parse it again. */
 final class KeptRecords {
     private static final int CHUNK_BYTES = 1 << 16;
 
@@ -29,7 +29,7 @@ final class KeptRecords {
         this.chunkSizes = chunkSizes;
     }
 
-    /** Keeps all records of a pass, or none. Only one writer may use a spool at a time. */
+    /** Stores all records of a pass, or none if space runs out. Only one writer may use a spool at a time. */
     static final class Writer implements Consumer<InputRecord> {
         private final Spool spool;
         private final long start;
@@ -78,7 +78,10 @@ final class KeptRecords {
         }
     }
 
-    /** A record without a time of its own gets that of the clock, as in any pass. */
+    /**
+     * Passes each record to the action. A record without its own timestamp gets the current time, as it does when the
+     * file is parsed.
+     */
     void forEach(Clock clock, Consumer<InputRecord> action) {
         long position = start;
         for (int size : chunkSizes) {

@@ -4,16 +4,19 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.function.BooleanSupplier;
 
-/** Inserts line breaks into an endless line of a followed log, which would otherwise end the load. */
+/** Inserts line breaks into an extremely long line of a followed log, which would otherwise make the load fail. */
 final class LineBreaker extends Reader {
-    /** No release has loaded a longer line of a log, so the breaks change no hash in a checkpoint. */
+    /** No release has accepted a longer log line, so the inserted breaks do not change any hash in a checkpoint. */
     private static final int MAX_LINE_CHARS = 8 << 20;
 
     private final Reader text;
     private final BooleanSupplier isLog;
     private int lineChars;
 
-    /** @param isLog whether the file is a log. An export can have longer lines, and shows that only with its first. */
+    /**
+     * @param isLog whether the file is a log. The lines of an export can be longer and must stay intact, and an export
+     *     is only recognized after its first line has been read.
+     */
     LineBreaker(Reader text, BooleanSupplier isLog) {
         this.text = text;
         this.isLog = isLog;
@@ -29,7 +32,7 @@ final class LineBreaker extends Reader {
             target[offset] = '\n';
             return 1;
         }
-        // Each pass must break the line at the same place, however its bytes arrive.
+        // Each pass must break the line at the same position, regardless of how many characters each read returns.
         int count = text.read(target, offset, Math.min(length, MAX_LINE_CHARS - lineChars));
         for (int i = offset; i < offset + count; i++) {
             if (target[i] == '\n' || target[i] == '\r') {

@@ -7,12 +7,15 @@ import java.util.List;
 /**
  * Separates the JSON lines of a log entry from the text around them, such as a banner or a stack trace.
  *
- * <p>This happens only when the entry is written. Checkpoints hash the whole entry, as those of earlier releases do, so
- * each release can continue the files of the others. An unfinished load must get the same records from its next run, so
- * these rules must not change.
+ * <p>An entry is only split when it is written. Checkpoints hash the whole entry, as they did in earlier releases, so
+ * any release can continue a file that another one has loaded. An interrupted load must produce the same records when
+ * it is resumed, so these rules must not change.
  */
 public final class MixedLines {
-    /** A service can print only text for hours. That must not add up to a record that the topic refuses. */
+    /**
+     * A service may print only plain text for hours. These limits keep that text from becoming a record that is too
+     * large for the topic.
+     */
     private static final int MAX_TEXT_LINES = 1_000;
 
     private static final int MAX_TEXT_BYTES = 250_000;
@@ -25,7 +28,7 @@ public final class MixedLines {
         this.entry = entry;
     }
 
-    /** Returns the records to store for an entry. All have its time and key. */
+    /** Returns the records to store for an entry. All of them have the entry's timestamp and key. */
     public static List<InputRecord> split(InputRecord entry) {
         if (!entry.isMixed()) {
             return List.of(entry);

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Cuts a record of text that is too large into several. An unfinished load must get the same pieces from its next run,
- * so these rules must not change.
+ * Splits a text record that is too large into several records. An interrupted load must produce the same pieces when it
+ * is resumed, so these rules must not change.
  */
 public final class Pieces {
     private Pieces() {}
 
-    /** Returns records of at most this size, with the same time. They end at a line end if possible. */
+    /** Returns records of at most this size, all with the same timestamp. Each ends at a line break if possible. */
     public static List<InputRecord> of(InputRecord input, int maxBytes) {
         NewRecord whole = input.record();
         if (whole.payloadBytes() <= maxBytes) {
             return List.of(input);
         }
-        // A huge key would leave no space. It comes from a field, so the text still has it.
+        // A huge key would leave no space for the value, so it is dropped. It was copied from a field of the text, so
+        // no data is lost.
         Optional<Bytes> key = whole.key().filter(bytes -> bytes.size() <= maxBytes / 2);
         int maxValueBytes = maxBytes - key.map(Bytes::size).orElse(0);
         Bytes text = input.value();

@@ -1,6 +1,6 @@
 package io.tidemark.cli.input;
 
-/** Where a character of a CSV row is, as far as quotes are concerned. */
+/** The state of a scanner that tracks the quoting in a CSV row, one character at a time. */
 enum QuoteState {
     FIELD_START,
     PLAIN,

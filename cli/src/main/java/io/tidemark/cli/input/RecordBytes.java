@@ -19,14 +19,17 @@ final class RecordBytes {
         return buffer.position();
     }
 
-    /** Returns the content, and empties the buffer. The result is valid until the next change. */
+    /** Returns the content and empties the buffer. The result is only valid until something is added again. */
     ByteBuffer take() {
         ByteBuffer content = ByteBuffer.wrap(buffer.array(), 0, buffer.position());
         buffer.clear();
         return content;
     }
 
-    /** Adds the time, key, value and headers. A record without a time of its own has the time -1. */
+    /**
+     * Adds the timestamp, key, value and headers. The timestamp is -1 if the record has none of its own, because the
+     * time of the load differs between runs.
+     */
     void add(InputRecord input) {
         NewRecord record = input.record();
         add(input.hasOwnTime() ? record.timestampMs() : -1);

@@ -1,8 +1,9 @@
 package io.tidemark.cli.input;
 
 /**
- * The first lines of a file, as far as release 0.12.0 has loaded it. That release skipped some lines as bad rows that
- * are records today. Its checkpoints know the file only without them, so they must be skipped again. Used for one pass.
+ * The leading lines of a file that release 0.12.0 has already loaded. That release skipped some lines as bad rows that
+ * are now valid records. The hashes in its checkpoints do not include those lines, so they must be skipped again for
+ * the file to be recognized. An instance is used for one pass.
  */
 final class Release012Lines {
     private final long lastLine;
@@ -16,7 +17,7 @@ final class Release012Lines {
         return line <= lastLine;
     }
 
-    /** Notes that the pass has read a later line that release 0.12.0 would have skipped. */
+    /** Records that a line after the loaded ones has become a record, although release 0.12.0 would have skipped it. */
     void noteNewRecord() {
         hasNewRecord = true;
     }

@@ -6,7 +6,7 @@ import java.io.Reader;
 
 /** Gives a CSV parser one row at a time, so that it never waits for the next row of a followed file. */
 abstract class RowReader extends Reader {
-    /** A field with more lines or characters is taken for a quote that is not closed. */
+    /** If a quoted field has more lines or characters than this, its closing quote is assumed to be missing. */
     static final int MAX_ROW_LINES = 10_000;
 
     static final int MAX_ROW_CHARS = 4_400_000;
@@ -19,7 +19,7 @@ abstract class RowReader extends Reader {
         this.source = new BufferedReader(source);
     }
 
-    /** Returns the row with its line end, or nothing at the end of the file. */
+    /** Returns the next row with its line ending, or an empty string at the end of the file. */
     abstract String nextRow() throws IOException;
 
     @Override

@@ -30,7 +30,7 @@ public final class Spool implements AutoCloseable {
         return new Spool(temporaryDirectory(), temporaryDirectory().toFile().getUsableSpace() / 4);
     }
 
-    /** Returns a spool without space. Threads can share it. */
+    /** Returns a spool that stores nothing. Threads can share it. */
     public static Spool none() {
         return new Spool(temporaryDirectory(), 0);
     }
@@ -40,8 +40,8 @@ public final class Spool implements AutoCloseable {
     }
 
     /**
-     * Opens a new file for users' data. On Unix, it has mode 600, and loses its name before anything is written. So
-     * nothing stays behind, even if the process is killed.
+     * Opens a new temporary file for user data. On Unix, it has mode 600 and is unlinked before anything is written, so
+     * no data is left on disk even if the process is killed.
      */
     public static FileChannel openPrivateFile(Path directory) throws IOException {
         return FileChannel.open(Files.createTempFile(directory, "tidemark-", ""), READ, WRITE, DELETE_ON_CLOSE);
@@ -73,7 +73,7 @@ public final class Spool implements AutoCloseable {
         }
     }
 
-    /** Frees the space behind this position. */
+    /** Discards the bytes from this position on. */
     void truncate(long position) {
         size = position;
         try {
@@ -106,7 +106,7 @@ public final class Spool implements AutoCloseable {
                 file.close();
             }
         } catch (IOException _) {
-            // Nobody needs the content any more.
+            // The content is no longer needed, so a failure to close the file loses nothing.
         }
     }
 }

@@ -13,16 +13,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a file with tabs, with the quoting of CSV. Spreadsheets put some cells in quotes, while other programs
- * write quotes as ordinary text. The first line with a quote shows which kind the file is, and all later lines must
- * agree. So a file keeps its reading when it grows.
+ * Converts the rows of a tab-separated file to CSV quoting, so that a CSV parser can read them. Spreadsheets enclose
+ * some cells in quotes, while other programs write quotes as ordinary text. The first line that contains a quote
+ * determines which style the file uses, and all later lines must agree. A file is therefore parsed in the same way
+ * after it has grown.
  *
- * <p>A quote is <i>stray</i> if it opens a cell in a line that is a whole row, and that cell is not valid or would
- * swallow further rows. It is ordinary text in a file that is followed or was loaded before, because one value, such as
- * a search for {@code "red shoes}, must not stop such a load.
+ * <p>A quote is <i>stray</i> if it opens a cell in a line that is already a complete row, and that cell is invalid or
+ * would swallow further rows. In a file that is followed or has been loaded before, a stray quote is treated as
+ * ordinary text, because a single value, such as a search for {@code "red shoes}, must not stop such a load.
  */
 final class TabRows extends RowReader {
-    /** The closing quote is missing if the cell has a tab or a line break. */
+    /**
+     * The closing quote is optional, because a cell that contains a tab or a line break is cut off there before it is
+     * matched.
+     */
     private static final Pattern QUOTED_CELL = Pattern.compile("\"(?:[^\"]++|\"\")*+\"?");
 
     private final boolean ignoresSpaces;
@@ -31,7 +35,7 @@ final class TabRows extends RowReader {
     private final TimeSpellings spellings;
     private final BadRows badRows;
 
-    /** The lines that were read in search of a closing quote, and have turned out to be rows of their own. */
+    /** Lines that were read ahead in search of a closing quote, but turned out to be separate rows. */
     private final Deque<String> ahead = new ArrayDeque<>();
 
     private long lines;
@@ -81,7 +85,7 @@ final class TabRows extends RowReader {
             return rowWithQuotedCells(line);
         }
         if (hasQuotedCell(line)) {
-            noteMix(lines);
+            reportMixedQuotes(lines);
         }
         return rowWithQuotesAsText(line);
     }
@@ -90,8 +94,11 @@ final class TabRows extends RowReader {
         return ahead.isEmpty() ? source.readLine() : ahead.removeFirst();
     }
 
-    /** Once a stray quote was taken for text, it is known that the file can have any quotes. */
-    private void noteMix(long line) {
+    /**
+     * Reports that the file mixes both styles of quoting, unless stray quotes are already accepted as text in this
+     * file.
+     */
+    private void reportMixedQuotes(long line) {
         if (!options.keepsStrayQuotes && !(options.isFollowed && hasStrayQuote)) {
             badRows.doubt(new InputException.MixedQuotes(line, firstLineWithQuote));
         }
@@ -108,7 +115,7 @@ final class TabRows extends RowReader {
         boolean mayBeText = (options.isFollowed || options.keepsStrayQuotes) && isWholeRow(firstLine);
         List<String> row = new ArrayList<>(List.of(firstLine));
         long chars = firstLine.length();
-        // The header of a joined file can follow a byte order mark.
+        // In concatenated files, a repeated header can begin with a byte order mark.
         String unmarked = firstLine.startsWith("\uFEFF") ? firstLine.substring(1) : firstLine;
         QuoteState state = scan(QuoteState.FIELD_START, unmarked, lines);
         while (state == QuoteState.QUOTED && row.size() <= MAX_ROW_LINES && chars < MAX_ROW_CHARS) {
@@ -149,7 +156,10 @@ final class TabRows extends RowReader {
         return line.split("\t", -1).length == columns;
     }
 
-    /** A cell can have line breaks and tabs. But it hardly has a time exactly where the row above has one. */
+    /**
+     * Returns whether both lines are separate rows, rather than one row with a multi-line cell. Such a cell can contain
+     * tabs too, but is unlikely to have a timestamp in the same column as the line above.
+     */
     private boolean areBothRows(String first, String second) {
         if (!isWholeRow(first) || !isWholeRow(second)) {
             return false;
@@ -174,7 +184,7 @@ final class TabRows extends RowReader {
             state = state.next(line.charAt(i), '\t', ignoresSpaces);
         }
         if (hasQuoteAsText) {
-            noteMix(number);
+            reportMixedQuotes(number);
         }
         return state;
     }

@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes records of the text in a file of JSON lines, such as the stack traces of a service. The text is read as a log.
- * Unless it has times of its own, it gets the time and the key of the JSON line above it. Used for one pass.
+ * Turns the plain text in a file of JSON lines, such as a service's stack traces, into records. The text is parsed as a
+ * log. Unless it has its own timestamps, it gets the timestamp and the key of the JSON line above it. An instance is
+ * used for one pass.
  */
 final class TextAmongObjects {
     private final InputOptions options;
@@ -20,9 +21,11 @@ final class TextAmongObjects {
     private @Nullable InputRecord object;
     private String objectLine = "";
     private boolean isOpen;
-    private long leftOut;
+    private long skippedLines;
 
-    /** The parser of times and the fields are those of the JSON lines. */
+    /**
+     * {@code times} and {@code fields} belong to the JSON lines. The text uses copies, so that it cannot affect them.
+     */
     TextAmongObjects(
             InputOptions options,
             TimeParser times,
@@ -49,12 +52,12 @@ final class TextAmongObjects {
         return isOpen;
     }
 
-    /** Returns whether a JSON line without a time is text all the same. */
+    /** Returns whether a JSON line without a timestamp should be treated as text rather than as a bad row. */
     boolean isStrayObject(String line) {
         return RecordStarts.isStrayObject(line, objectLine, options, times.spellings());
     }
 
-    /** Notes the JSON line that gives further text its time. Call {@link #finish} first. */
+    /** Sets the JSON line whose timestamp and key the following text gets. Call {@link #finish} first. */
     void continueBelow(String line, InputRecord record) {
         objectLine = line;
         object = record;
@@ -62,7 +65,7 @@ final class TextAmongObjects {
 
     void add(long number, String line, Consumer<InputRecord> records) {
         if (oldLines.contains(number)) {
-            leftOut++;
+            skippedLines++;
             return;
         }
         oldLines.noteNewRecord();
@@ -76,7 +79,7 @@ final class TextAmongObjects {
         log.takeText(number, line, records);
     }
 
-    /** Gives the open text to the consumer. */
+    /** Passes the pending text, if any, to the consumer as a record. */
     void finish(Consumer<InputRecord> records) {
         if (isOpen) {
             Objects.requireNonNull(log).finishRecord(records);
@@ -95,6 +98,6 @@ final class TextAmongObjects {
         if (usedMachineZone()) {
             notes.add("text in the time zone " + times.lastZone());
         }
-        RecordParser.noteCount(notes, "lines of text that an earlier load has skipped", leftOut);
+        RecordParser.noteCount(notes, "lines of text that an earlier load has skipped", skippedLines);
     }
 }

@@ -14,7 +14,7 @@ final class ZipContent extends InputStream {
     private boolean hasBegun;
 
     ZipContent(InputStream file) {
-        // The names do not matter, and this encoding accepts any.
+        // The entry names are not used, and ISO 8859-1 can decode any bytes without an error.
         this.zip = new ZipInputStream(file, StandardCharsets.ISO_8859_1);
     }
 

@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.TimeZone;
 import org.apache.commons.io.IOUtils;
 
-/** The abbreviations of a zone. Java has few outside Europe and North America, so a table adds others, such as SGT. */
+/**
+ * The abbreviations of a time zone. Java knows few of them outside Europe and North America, so the resource
+ * zone-abbreviations.txt adds others, such as SGT.
+ */
 record ZoneAbbreviations(String winter, String summer) {
     private static final Map<String, ZoneAbbreviations> ADDED = readTable();
 
@@ -21,7 +24,7 @@ record ZoneAbbreviations(String winter, String summer) {
                 ADDED.get(zone.getId()), () -> new ZoneAbbreviations(inJava(zone, false), inJava(zone, true)));
     }
 
-    /** Returns whether the table has this abbreviation. */
+    /** Returns whether zone-abbreviations.txt lists this abbreviation. */
     static boolean isAdded(String name) {
         return ADDED.values().stream().anyMatch(names -> names.has(name));
     }

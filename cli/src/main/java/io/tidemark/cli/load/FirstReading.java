@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Reads a file as its earlier loads did. Checkpoints know a file only by the hashes of its records, so under a rule that
- * has changed since, the file would be written again. Where a file meets such a rule, this class also tries the old one,
- * and takes the reading of which the checkpoints know more.
+ * Parses a file in the same way as its earlier loads did. Checkpoints recognize a file only by the hashes of its
+ * records, so if a parsing rule has changed since then, the file would be written again. For a file that such a rule
+ * affects, this class also tries the old rule, and chooses the result that matches more of the checkpoints.
  *
- * @param reader checks the file with the given options
+ * @param reader parses and validates the file with the given options
  */
 record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory history, boolean again) {
     CheckedFile find(InputOptions options) {
@@ -25,7 +25,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
             return checked;
         }
         ZoneId zone = MachineZone.require();
-        // Up to release 0.12.0, Java has read TZ, and has taken GMT+2 for +02:00.
+        // Up to release 0.12.0, the time zone was Java's default, which interprets TZ=GMT+2 as +02:00.
         ZoneId ofJava = ZoneId.systemDefault();
         if (history.isEmpty() || ofJava.getRules().equals(zone.getRules())) {
             return checked;
@@ -34,12 +34,13 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
     }
 
     private CheckedFile inOneZone(InputOptions options) {
-        CheckedFile checked = despiteRefusals(options);
+        CheckedFile checked = withOlderRulesIfRejected(options);
         if (history.isEmpty()) {
             return checked;
         }
         if (checked.content().hasStrayQuote() && !options.isFollowed()) {
-            // The quoting is valid only by chance if the rows between two quotes are whole.
+            // Two stray quotes can happen to form a valid cell that swallows the rows between them. An earlier load may
+            // have treated them as text.
             long lines = Math.max(1, Comparison.loadedLines(checked, history));
             checked = ifLoadedUpTo(lines, options.keepingStrayQuotes()).orElse(checked);
         }
@@ -57,7 +58,8 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
                 }
             }
             if (differsFromRelease012) {
-                // In a followed log, the old rule raises a doubt, which needs the decision to be only a warning.
+                // In a followed log, the old rule finds an ambiguity. That is only a warning, rather than an error, if
+                // the options include the decision about the log's format.
                 InputOptions settled =
                         read.isFollowed() ? read.keeping(checked.content().decision()) : read;
                 for (long lines : release012Lines(settled)) {
@@ -65,7 +67,8 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
                 }
             }
         }
-        // Release 0.5.0 has joined JSON objects to other records. With --again, the user wants what new options give.
+        // Release 0.5.0 appended some JSON objects to the preceding record. That reading is tried with the current
+        // options, and then without --time and --other-times, unless --again shows that the user wants them to apply.
         List<InputOptions> readings = checked.content().isLogWithObjects() ? read.asEarlierReleases() : List.of();
         for (InputOptions earlier : readings.stream().limit(again ? 1 : 2).toList()) {
             checked = furtherLoaded(checked, earlier);
@@ -80,8 +83,8 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         return Comparison.furtherLoaded(checked, history, () -> reader.apply(other));
     }
 
-    /** An earlier load may have accepted what is refused today. */
-    private CheckedFile despiteRefusals(InputOptions options) {
+    /** Parses the file. If it is rejected, tries the older rules under which an earlier load may have accepted it. */
+    private CheckedFile withOlderRulesIfRejected(InputOptions options) {
         try {
             return reader.apply(options);
         } catch (InputException.OtherFile e) {
@@ -96,14 +99,15 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
     }
 
     /**
-     * Returns the reading with which an earlier load has passed the first quote of a file with tabs. If it has ended
-     * above that quote, the file continues with the quotes that are not valid as text.
+     * Parses a tab-separated file with mixed quoting in the way of the earlier load that got past its first quote. If
+     * the earlier loads ended before that quote, invalid quotes are treated as text. Returns empty if no earlier load
+     * matches.
      */
     private Optional<CheckedFile> withLoadedQuotes(InputOptions options, long firstLineWithQuote) {
         if (history.isEmpty()) {
             return Optional.empty();
         }
-        // A followed file already keeps its stray quotes.
+        // A followed file has already been parsed with stray quotes as text.
         Optional<CheckedFile> best =
                 options.isFollowed() ? Optional.empty() : ifLoadedUpTo(1, options.keepingStrayQuotes());
         for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV)) {
@@ -118,14 +122,18 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         return best;
     }
 
-    /** Returns this reading if it succeeds, and the checkpoints know it at least up to this line. */
+    /**
+     * Returns the file as parsed with these options, if that succeeds and the checkpoints cover it at least up to this
+     * line.
+     */
     private Optional<CheckedFile> ifLoadedUpTo(long line, InputOptions options) {
         return tryReading(options).filter(file -> Comparison.loadedLines(file, history) >= line);
     }
 
     /**
-     * Returns the lines at which a load by release 0.12.0 may have ended. The lines after it get today's rules. Later
-     * checkpoints repeat that number, because a run forgets the oldest parts of a followed log.
+     * Returns the line numbers at which a load by release 0.12.0 may have ended. Later lines are parsed with the
+     * current rules. Each later checkpoint repeats that number, because the oldest checkpoints of a followed log are
+     * eventually dropped from the history.
      */
     private Set<Long> release012Lines(InputOptions options) {
         Set<Long> lines = new TreeSet<>();
@@ -145,8 +153,10 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
     }
 
     /**
-     * Up to release 0.9.0, a load wrote the aborted records of an export too, and up to 0.11.0 the headers and marks of
-     * joined files. Its checkpoints know the file only with them, so they stay as far as that load has come.
+     * Parses the file without filtering the records that have already been loaded. Up to release 0.9.0, a load also
+     * wrote the aborted records of an export, and up to 0.11.0 the repeated headers and byte order marks of
+     * concatenated files. The hashes in those checkpoints include them, so they must be kept in the loaded part of the
+     * file.
      */
     private CheckedFile withLoadedUnfiltered(InputOptions options) {
         CheckedFile whole = reader.apply(options.withUnfiltered(Long.MAX_VALUE));

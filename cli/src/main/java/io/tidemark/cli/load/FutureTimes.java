@@ -6,14 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Gives a followed line its arrival time if its own is more than a day ahead, or further than the topic accepts. Such a
- * line comes from a wrong clock or time zone, and would hold up the retention of all records after it, or end the load.
- * Checkpoints still hash its own time.
+ * Replaces the timestamp of a followed line with its arrival time if it is more than a day in the future, or later than
+ * the topic accepts. Such a timestamp comes from a wrong clock or time zone. It would keep retention from deleting any
+ * later record, or make the load fail. Checkpoints still hash the original timestamp.
  */
 final class FutureTimes {
     private static final Duration MAX_AHEAD = Duration.ofDays(1);
 
-    /** A clock can be wrong in each line. So after the first reports, there is one in each interval. */
+    /**
+     * A wrong clock can affect every line, so after this many reports, there is only one per {@link #REPORT_INTERVAL}.
+     */
     private static final int PROMPT_REPORTS = 10;
 
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
@@ -26,7 +28,7 @@ final class FutureTimes {
     private long reportedCount;
     private long reports;
     private Instant reportedAt = Instant.EPOCH;
-    private String lastPlace = "";
+    private String lastLocation = "";
 
     FutureTimes(TargetTopic topic, Pace pace, Report report) {
         this.maxAheadMs = Math.min(MAX_AHEAD.toMillis(), topic.number(TargetTopic.FUTURE_LIMIT));
@@ -34,7 +36,10 @@ final class FutureTimes {
         this.report = report;
     }
 
-    /** Returns the record to store. A record of an export keeps its timestamp, because its value does not have it. */
+    /**
+     * Returns the record to store. A record of an export keeps its timestamp, which would otherwise be lost because it
+     * is not part of the value.
+     */
     InputRecord corrected(CheckedFile file, InputRecord input) {
         if (!file.isFollowed()
                 || input.exportedPartition().isPresent()
@@ -42,12 +47,12 @@ final class FutureTimes {
             return input;
         }
         pending++;
-        lastPlace =
+        lastLocation =
                 "line " + input.line() + " of " + SourceFile.label(file.source().path());
         return input.withTimestamp(pace.clock().millis());
     }
 
-    /** Returns the newest timestamp that is known to be stored for these records. */
+    /** Returns the highest timestamp among these records after the correction, as far as their summary shows it. */
     long newestStoredMs(CheckedFile file, InputSummary records) {
         boolean isCorrected = file.isFollowed() && !records.isExport() && isTooFarAhead(records.maxTimestampMs());
         return isCorrected ? pace.clock().millis() : records.maxTimestampMs();
@@ -61,7 +66,10 @@ final class FutureTimes {
         pending = 0;
     }
 
-    /** Counts the corrected records of a part. If this run has written fewer, an earlier run has stored the others. */
+    /**
+     * Adds the corrected records of a part to the count, but no more than this run has written. An earlier run has
+     * stored the others.
+     */
     void finishPart(long written) {
         count += Math.min(pending, written);
         reportIfDue();
@@ -76,7 +84,7 @@ final class FutureTimes {
     void reportRest() {
         if (count > reportedCount) {
             report.print("  records too far in the future, stored with their arrival time: " + count + ", the last is "
-                    + lastPlace);
+                    + lastLocation);
             reportedCount = count;
             reportedAt = pace.now();
             reports++;

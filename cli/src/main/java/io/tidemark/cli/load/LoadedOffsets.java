@@ -6,12 +6,18 @@ import io.tidemark.client.page.ReadRecord;
 import java.util.List;
 
 /**
- * How far the loaded exports reach in their source. The note of each export carries this on. It has the source's
- * {@code ends}, and the topic's offsets {@code since} which only exports have written. If the topic's ends do not add up to
- * the {@code total}, there was another writer.
+ * Tracks which offsets of the source topic the loaded exports have covered, so that a new record that equals an old one
+ * is not mistaken for a duplicate. The checkpoint of each export stores this state, which has three fields:
+ *
+ * <ul>
+ *   <li>{@code ends}: for each source partition, the offset after the last loaded record.
+ *   <li>{@code since}: for each target partition, the offset from which only loads of exports have written to it.
+ *   <li>{@code total}: the expected sum of the target's end offsets. If the actual sum differs, another producer has
+ *       written to the topic, and {@code since} moves to the current end offsets.
+ * </ul>
  */
 record LoadedOffsets(ObjectNode json) {
-    /** Returns whether no loaded export can have had one of these records. */
+    /** Returns whether all these records come after the loaded source offsets, so that none of them has been loaded. */
     boolean areBefore(InputSummary records) {
         return json.has("ends")
                 && records.hasPlaces()
@@ -20,7 +26,7 @@ record LoadedOffsets(ObjectNode json) {
                                 >= json.at("/ends/" + range.getKey()).asLong());
     }
 
-    /** Returns the state for a topic that has these ends, and then gets so many records. */
+    /** Returns the state after this number of records has been written to a target topic with these end offsets. */
     LoadedOffsets at(List<Long> topicEnds, long records) {
         ObjectNode next = json.deepCopy();
         long total = topicEnds.stream().mapToLong(end -> end).sum();
@@ -34,7 +40,7 @@ record LoadedOffsets(ObjectNode json) {
         return stored.offset() >= json.at("/since/" + stored.partition()).asLong();
     }
 
-    ObjectNode noteFor(Part part, InputSummary records) {
+    ObjectNode checkpointFor(Part part, InputSummary records) {
         ObjectNode next = at(part.producer().startOffsets(), records.records()).json();
         ObjectNode ends = next.withObjectProperty("ends");
         records.offsets()

@@ -454,7 +454,7 @@ final class Loader {
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
         if (records.hasPlaces()) {
-            note.set("offsets", history.offsets().noteFor(part, records));
+            note.set("offsets", history.offsets().checkpointFor(part, records));
         }
         if (file.content().options().release012Lines() > 0) {
             note.put(LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());

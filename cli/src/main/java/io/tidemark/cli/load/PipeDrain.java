@@ -6,11 +6,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the exit after SIGINT or SIGTERM until the followed pipes are stored, because they cannot be read again. Ctrl-C
- * reaches the writer of a pipe too, which then prints its last lines and closes it.
+ * Delays the exit after SIGINT or SIGTERM until the followed pipes are stored, because they cannot be read again.
+ * Ctrl-C reaches the writer of a pipe too, which then prints its last lines and closes it.
  */
 final class PipeDrain implements AutoCloseable {
-    /** The load waits so long for the end of the pipes, and then as long again for its last write. */
+    /** How long the load waits for the pipes to close, and then again for its last write to finish. */
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final List<SourceFile> pipes;
@@ -25,7 +25,7 @@ final class PipeDrain implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(onSignal);
     }
 
-    /** Notes that one of the pipes is stored up to its end. */
+    /** Signals that one of the pipes has been stored completely. */
     void countStored() {
         unstored.countDown();
     }
@@ -61,7 +61,7 @@ final class PipeDrain implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
         } catch (IllegalStateException _) {
-            // The process is already ending, so the hook runs.
+            // The JVM is already shutting down, so the hook is running and cannot be removed.
         }
     }
 }

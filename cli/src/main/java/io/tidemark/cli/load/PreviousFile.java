@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the file that was last loaded at the path of a log, after a rotation has given it another name. Only its content
- * identifies it. Its new name then shows {@link RotatedFiles} how the files that were rotated after it are named.
+ * Finds the file that was last loaded from a log's path, after a rotation has renamed it. The file is identified by its
+ * content alone. From its new name, {@link RotatedFiles} learns how the files that were rotated after it are named.
  */
 final class PreviousFile {
     private final Path log;
     private final LoadHistory history;
     private final RotatedFiles rotated;
 
-    /** The last part of the file that was last found. */
+    /** The last loaded part of the most recently located file, so that the same file is not searched for again. */
     private Optional<Part> found = Optional.empty();
 
     PreviousFile(Path log, LoadHistory history, RotatedFiles rotated) {
@@ -28,9 +28,10 @@ final class PreviousFile {
     }
 
     /**
-     * Returns false if the log has such a file, and it is not among the other files in or below the log's directory.
+     * Searches for the previous file in and below the log's directory. Returns false if a file has been loaded from the
+     * log's path, but is not among the other files there.
      *
-     * @param current the file that has the path now
+     * @param current the file that is now at the log's path
      */
     boolean locate(Optional<SourceFile> current, FirstPass pass) {
         Optional<LoadHistory.LastLoad> lastLoad = history.lastLoad(log);
@@ -38,7 +39,7 @@ final class PreviousFile {
             return true;
         }
         LoadHistory.LastLoad last = lastLoad.get();
-        // Some compressors keep only the seconds of a file's time.
+        // Some compression tools truncate a file's modification time to seconds.
         Instant since = last.modified().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
         List<RotatedFiles.Found> changed = rotated.everyFileSince(since);
         List<Path> matches = changed.stream()
@@ -46,7 +47,8 @@ final class PreviousFile {
                 .map(RotatedFiles.Found::path)
                 .filter(path -> continues(path, last, pass))
                 .toList();
-        // While the log still has that content, another file with it is only a copy.
+        // If the current file still begins with the loaded records, it has not been rotated, and a match is only a
+        // copy.
         if (!matches.isEmpty() && (current.isEmpty() || !continues(current.get(), last, pass))) {
             for (Path match : matches) {
                 if (rotated.learnName(match)) {
@@ -69,7 +71,7 @@ final class PreviousFile {
 
     private boolean continues(SourceFile file, LoadHistory.LastLoad last, FirstPass pass) {
         try {
-            // The first line spares a pass over each unrelated file.
+            // Comparing the first line avoids parsing each unrelated file.
             String firstLine = OldFiles.mark(InputFile.firstLineOf(file.firstBytes(file.size()), pass.options()));
             if (last.firstLine().isPresent() && !last.firstLine().get().equals(firstLine)) {
                 return false;

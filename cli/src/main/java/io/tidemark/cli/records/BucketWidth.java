@@ -14,8 +14,9 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * The value of the option {@code --by}.
  *
- * @param text as the API takes it
- * @param unit the unit of the calendar; or else seconds or milliseconds, whichever the start of a bucket needs
+ * @param text the width in the API's syntax
+ * @param unit the calendar unit, or for a duration, the precision needed to print a bucket's start: seconds or
+ *     milliseconds
  */
 record BucketWidth(String text, ChronoUnit unit) {
     static final String DESCRIPTION = "minute, hour, day, week, month or year, or a duration below a day such as 5m";
@@ -31,7 +32,7 @@ record BucketWidth(String text, ChronoUnit unit) {
                         }));
     }
 
-    /** Takes what the API takes, and each other form of a duration that options have, such as {@code '90 seconds'}. */
+    /** Accepts the API's syntax, and also the durations that other options accept, such as {@code '90 seconds'}. */
     static final class Converter implements ITypeConverter<BucketWidth> {
         private static final String PROBLEM = "is not " + BucketParser.EXPECTED;
 

@@ -8,19 +8,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes one cell of CSV output. The web UI's csv.js has the same rules. */
 final class CsvCell {
-    /** Spreadsheets run a cell that begins like this, unless it is a plain number. */
+    /** Spreadsheets evaluate a cell that begins like this as a formula, unless it is a plain number. */
     private static final Pattern FORMULA =
             Pattern.compile("(?![+-]?[.,]?\\d[\\d.,]*([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
 
     private CsvCell() {}
 
-    /** As in PostgreSQL, null is nothing at all, and an empty string is a pair of quotes. */
+    /** Appends a cell. As in PostgreSQL, null is written as an empty cell, and an empty string as a pair of quotes. */
     static void append(StringBuilder row, @Nullable String text) {
         if (text == null) {
             return;
         }
         try {
-            // Commons CSV quotes an empty string only as the first cell of a record, and adds no comma before that.
+            // Each cell is printed as the first of a record, because only there does Commons CSV quote an empty string
+            // and omit the comma.
             CSVFormat.RFC4180.print(withoutFormula(text), row, /* newRecord= */ true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds up the last answers of the splits of a histogram, and of their plan. That has the counts of the chain before them. */
+/**
+ * Sums a histogram that is counted in splits. The total consists of the final response of each split and the final
+ * response of the plan, which contains what was counted before the range was split.
+ */
 final class HistogramSum {
     private final List<HistogramBucket> buckets = new ArrayList<>();
     private UncomparedSum uncompared = UncomparedSum.NONE;
@@ -22,8 +25,8 @@ final class HistogramSum {
         return response instanceof HistogramData histogram ? histogram.data() : List.of();
     }
 
-    void add(ReadProgress answer) {
-        List<HistogramBucket> parts = bucketsOf(answer);
+    void add(ReadProgress response) {
+        List<HistogramBucket> parts = bucketsOf(response);
         for (int i = 0; i < Math.min(buckets.size(), parts.size()); i++) {
             HistogramBucket sum = buckets.get(i);
             HistogramBucket part = parts.get(i);
@@ -32,12 +35,13 @@ final class HistogramSum {
                     new HistogramBucket(
                             sum.from(), sum.to(), sum.atLeast() + part.atLeast(), sum.atMost() + part.atMost()));
         }
-        // A plan has max_parallel without read_bytes. It comes last, but has counted the first records.
-        boolean isPlan = answer.maxParallel().isPresent() && answer.readBytes().isEmpty();
-        uncompared = isPlan ? UncomparedSum.of(answer).plus(uncompared) : uncompared.plus(answer);
+        // Only a plan has max_parallel without read_bytes. It arrives last but covers the first records, so its example
+        // of a value that could not be compared takes precedence.
+        boolean isPlan = response.maxParallel().isPresent() && response.readBytes().isEmpty();
+        uncompared = isPlan ? UncomparedSum.of(response).plus(uncompared) : uncompared.plus(response);
     }
 
-    /** In the end, this is the response that the chain would end with. */
+    /** Returns the sum so far. After the last split, it equals the final response of a count without splits. */
     HistogramData sum() {
         return new HistogramData(
                 /* exact= */ true,

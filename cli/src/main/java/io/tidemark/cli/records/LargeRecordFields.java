@@ -13,7 +13,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the fields of a record that had no room for them in its page. It uses the same reader as the API. */
+/**
+ * Extracts the fields of a record that is so large that the API omitted them from the response. It uses the same parser
+ * as the API.
+ */
 final class LargeRecordFields {
     private LargeRecordFields() {}
 

@@ -17,15 +17,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the records that were written last, mixed by time. Of the last records of a partition, each counts as new as the
- * newest one before it, because it was written later. Among records of one time, a later partition counts as newer.
+ * Finds the last records of several partitions for {@code tail}, and merges them by timestamp. Each partition keeps its
+ * offset order: a record is ranked by the highest timestamp up to it among the last records of its partition. If ranks
+ * are equal, the record of the higher partition is treated as newer.
  *
- * <p>One read backwards spares many partitions a request each. It prefers an earlier partition, so it goes on until it has
- * passed the time of the oldest record that is wanted. A late record holds its partition back in that read, so a second
- * read looks for the partitions that must be asked by themselves.
+ * <p>A single backward read of the topic avoids one request for each partition. For equal timestamps, that read returns
+ * lower partitions first, so it must continue past the timestamp of the oldest wanted record. A late record, whose
+ * timestamp is older than those before it, hides the earlier records of its partition from that read. A second read
+ * therefore finds such partitions, which are then read individually.
  */
 record LastRecords(ApiClient api, SourceOptions source, Map<String, String> parameters, int count) {
-    /** If more records have one time, it is cheaper to ask the later partitions until they have given enough of them. */
+    /** If more records than this share a timestamp, it is cheaper to read the partitions individually. */
     private static final int MAX_TIES = 5_000;
 
     private record Ranked(long timeMs, ReadRecord record) {}
@@ -37,7 +39,8 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
         Map<Integer, List<ReadRecord>> found = readBackwards(partitions);
         return partitions.parallelStream()
                 .map(partition -> Optional.ofNullable(found.get(partition.number()))
-                        // The route of a partition marks no record as aborted, and explains one that is too large.
+                        // A read of one partition does not flag aborted records, and it explains a record that is too
+                        // large. So a partition with a flagged record is read again in that way.
                         .filter(own ->
                                 own.stream().allMatch(record -> record.flags().isEmpty()))
                         .orElseGet(() -> partition.last(count)))
@@ -48,7 +51,10 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
                 .toList();
     }
 
-    /** Returns the last records of each partition, at least as far as they are wanted. Leaves out those that it cannot tell. */
+    /**
+     * Returns the last records of each partition, at least those that can be in the result. Omits the partitions for
+     * which the backward read may have missed such a record.
+     */
     private Map<Integer, List<ReadRecord>> readBackwards(List<PartitionTail> partitions) {
         ObjectNode query = JsonNodeFactory.instance.objectNode();
         query.put("order", "newest").put("isolation_level", source.isolation());
@@ -103,8 +109,8 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
     }
 
     /**
-     * Removes each partition that has a record from this time on, before those that were found. Removes all partitions
-     * if that range is too large to be checked.
+     * Removes from {@code found} each partition that has a record with this timestamp or a later one, at a lower offset
+     * than its found records. Removes all partitions if that time range has too many records to check.
      */
     private void removeCutShort(Map<Integer, List<ReadRecord>> found, ObjectNode query, long fromMs) {
         query.remove("page_token");

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Hints at values that a condition misses only because of their case. */
+/** Gives hints about values that a condition does not match only because they differ in case. */
 record OtherCase(NewestRecords newest, ConditionOptions conditions) {
-    /** These two keep a search for other spellings within the API's limits for filters. */
+    /** These two limits keep the search for other capitalizations within the API's limits for filters. */
     private static final int MAX_SEARCHED_CONDITIONS = 5;
 
     private static final int MAX_SEARCHED_CHARS = 100;
@@ -20,9 +20,12 @@ record OtherCase(NewestRecords newest, ConditionOptions conditions) {
         return dependsOnCase(condition) ? hintFor(condition, newest.sample()) : Optional.empty();
     }
 
-    /** Errors are rare, so the sample often has none. One search covers the usual spellings of all conditions. */
+    /**
+     * Searches beyond the sample of recent records, which often lacks rare values such as {@code ERROR}. A single
+     * search covers the common capitalizations of all conditions.
+     */
     Optional<String> inOlderRecords() {
-        List<Condition> doubtful = conditions
+        List<Condition> suspects = conditions
                 .conditions()
                 .filter(condition -> dependsOnCase(condition)
                         && otherSpellings(condition).findAny().isPresent())
@@ -30,17 +33,17 @@ record OtherCase(NewestRecords newest, ConditionOptions conditions) {
                         condition.path().length() + condition.text().length() <= MAX_SEARCHED_CHARS)
                 .limit(MAX_SEARCHED_CONDITIONS)
                 .toList();
-        if (doubtful.isEmpty()) {
+        if (suspects.isEmpty()) {
             return Optional.empty();
         }
         ArrayNode patterns = JsonNodeFactory.instance.arrayNode();
-        for (Condition condition : doubtful) {
+        for (Condition condition : suspects) {
             ArrayNode spellings = JsonNodeFactory.instance.arrayNode();
             otherSpellings(condition).forEach(spellings::add);
             patterns.add(Condition.pattern(condition.path(), spellings));
         }
         RecordSample found = newest.findBeyondSample(patterns, conditions.key());
-        return doubtful.stream()
+        return suspects.stream()
                 .flatMap(condition -> hintFor(condition, found).stream())
                 .findFirst();
     }
@@ -53,7 +56,11 @@ record OtherCase(NewestRecords newest, ConditionOptions conditions) {
                 && !text.toLowerCase(Locale.ROOT).equals(text.toUpperCase(Locale.ROOT));
     }
 
-    /** The API finds exact strings without parsing most records, which it cannot do for a string in any case. */
+    /**
+     * Returns the value in lowercase, in uppercase and capitalized, except for the forms that a condition already has.
+     * A search for these exact strings is faster than a case-insensitive one, for which the API must parse every
+     * record.
+     */
     private Stream<String> otherSpellings(Condition condition) {
         String lower = condition.text().toLowerCase(Locale.ROOT);
         int second = lower.offsetByCodePoints(0, 1);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The option that says how lines of text have fields. A command includes it as a mixin. */
+/** The option {@code --parse}, which extracts fields from lines of text. A command includes it as a mixin. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ParseOption {
     @Spec(Spec.Target.MIXEE)

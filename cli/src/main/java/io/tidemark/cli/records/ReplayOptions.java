@@ -36,7 +36,10 @@ public final class ReplayOptions {
         return fields;
     }
 
-    /** Counts the selected records. Warns as a read does, and fails if a text might match but is in no format. */
+    /**
+     * Counts the selected records, and prints the same warnings as {@code read}. Fails if a value that might match
+     * could not be parsed.
+     */
     public RecordCount count(ApiClient api, String topic, Map<String, String> fields) {
         RecordCount selected = RecordCount.of(api, topic, fields);
         uncompared.add(selected.histogram());

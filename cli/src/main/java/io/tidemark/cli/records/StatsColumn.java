@@ -28,9 +28,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * A column of the command {@code stats}.
+ * A column in the output of {@code stats}.
  *
- * @param kinds the results of the field that the API must give for it
+ * @param kinds the aggregates of the field that the column needs from the API
  */
 record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Function<MergedGroup, JsonNode> cell) {
     static final StatsColumn COUNT =
@@ -38,13 +38,13 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
 
     private static final String TIME_TITLE = "time";
 
-    /** A number with a larger exponent is not written out. */
+    /** A number whose exponent reaches this limit is printed in scientific notation. */
     private static final int MAX_ZEROS = 1_000;
 
     /**
-     * Returns the results that an option asks for.
+     * Returns the result columns that an option requests, or none if it is not an aggregate.
      *
-     * @param digits to which percentiles are rounded
+     * @param digits the number of significant digits to which percentiles are rounded
      */
     static Stream<StatsColumn> of(OptionSpec option, Optional<Integer> digits) {
         String name = option.longestName().substring(2);
@@ -100,7 +100,7 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
         return typed.stream().map(String::strip).map(Condition::textOf).distinct();
     }
 
-    /** Each time has a form that {@code --from} takes. */
+    /** Returns the column for the start of each time bucket, in a format that {@code --from} accepts. */
     static StatsColumn time(BucketWidth width, ZoneId zone) {
         String pattern = switch (width.unit()) {
             case YEARS -> "uuuu";
@@ -118,8 +118,11 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
                 group -> orNull(group.time().map(form::format).map(TextNode::new)));
     }
 
-    /** A field that is named like another column gets its full path. */
-    static StatsColumn name(String field, List<StatsColumn> results) {
+    /**
+     * Returns the column for a field of {@code --group-by}. If another column has the same title, this one uses the
+     * field's full path.
+     */
+    static StatsColumn groupKey(String field, List<StatsColumn> results) {
         boolean isTaken = field.equals(TIME_TITLE)
                 || field.equals(COUNT.title())
                 || results.stream().anyMatch(result -> result.title().equals(field));
@@ -144,7 +147,10 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
         return value.orElse(NullNode.instance);
     }
 
-    /** Returns a number that is largest for the first row of {@code --top}. */
+    /**
+     * Returns the number by which {@code --top} sorts the group, in descending order. A minimum is negated, so that the
+     * smallest comes first. Returns empty if the cell is not a number.
+     */
     Optional<BigDecimal> rank(MergedGroup group) {
         try {
             BigDecimal number = new BigDecimal(text(group).orElse(""));
@@ -170,12 +176,17 @@ record StatsColumn(String title, Optional<String> field, List<Kind> kinds, Funct
         return isPlain ? value.decimalValue().toPlainString() : value.toString();
     }
 
-    /** {@code TextNode.toString} would set up a generator for each cell. */
+    /**
+     * Returns a JSON string. This is faster than {@code TextNode.toString}, which creates a generator for each call.
+     */
     private static String quoted(String text) {
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
     }
 
-    /** Nothing in a group acts on a terminal, or becomes a formula in a spreadsheet. */
+    /**
+     * Prints the groups. Control characters are escaped for a terminal, and CSV cells are protected from being run as
+     * spreadsheet formulas.
+     */
     static void print(
             List<StatsColumn> columns, List<MergedGroup> groups, RecordPrinter.Format format, CommandSpec spec) {
         Stream<String> lines = switch (format) {

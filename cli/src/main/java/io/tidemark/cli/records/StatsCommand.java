@@ -146,7 +146,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         List<StatsColumn> results = results();
         List<StatsColumn> columns = new ArrayList<>();
         by.ifPresent(width -> columns.add(StatsColumn.time(width, times.zone())));
-        StatsColumn.fields(groupBy).forEach(field -> columns.add(StatsColumn.name(field, results)));
+        StatsColumn.fields(groupBy).forEach(field -> columns.add(StatsColumn.groupKey(field, results)));
         columns.addAll(results);
         Map<String, String> selected = range.parameters(times);
         ApiClient api = connection.connect();
@@ -202,7 +202,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
         }
     }
 
-    /** The results for a field can have fewer numbers than the user may think. */
+    /** Warns if only some records have a number in a field, because the field's results then omit the others. */
     private void warnOfMissingNumbers(StatsRead.Result stats) {
         long all = stats.groups().stream().mapToLong(MergedGroup::count).sum();
         new TreeMap<>(stats.withoutNumber()).forEach((field, without) -> {

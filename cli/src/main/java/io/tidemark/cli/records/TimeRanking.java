@@ -14,14 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Finds the first or the newest records of a range by timestamp, although the API reads in the written order. Used once.
+ * Finds the N oldest or newest records of a range by timestamp, although the API returns each partition in offset
+ * order. An instance is used once. The <i>best</i> records are the oldest ones, or the newest ones in a backward read.
  *
- * <p>It reads as many records as are wanted. A better one must have a better time than the worst of them, so it reads again
- * in that narrower range, and keeps the best, until one read gets to its end. Each read may be four times as long as the last.
- * If the best records do not fit into memory, it prints those that do, and begins again behind them.
+ * <p>The first read fetches N candidates. A better record must have a better timestamp than the worst candidate, so the
+ * range is narrowed to those timestamps and read again. This repeats until a read reaches the end of its range. Each
+ * read may fetch about four times as many records as the previous one. If the N best records do not fit into memory,
+ * those that fit are printed, and the search starts again for the rest.
  *
- * <p><b>Equal times.</b> A partition comes in the order of its offsets. So a record with the time of the worst one that is not
- * read yet is no better, unless it is in another partition, where offsets say nothing.
+ * <p><b>Equal timestamps.</b> The narrowed range excludes the timestamp of the worst candidate. Within a partition, an
+ * unread record with that timestamp ranks after the candidate. Between partitions, offsets define no order, so either
+ * record is a correct result.
  */
 final class TimeRanking {
     static final long MAX_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -29,7 +32,10 @@ final class TimeRanking {
     private static final int BYTES_OF_OBJECTS = 300;
     private static final int MIN_RECORDS_OF_A_READ = 1_000;
 
-    /** The API takes no later bound. A wider range only costs time. */
+    /**
+     * The latest time that the API accepts as a bound. If the range therefore stays wider than necessary, the search is
+     * slower but still correct.
+     */
     static final long LAST_BOUND_MS = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     private final ObjectNode query;
@@ -45,7 +51,7 @@ final class TimeRanking {
 
     /** Reads a range in the order of its query. */
     interface Reader {
-        /** Stops at the limit, or when the sink returns false. Returns whether it has come to the end of the range. */
+        /** Stops at the limit, or when the sink returns false. Returns whether it reached the end of the range. */
         boolean read(ObjectNode query, long limit, Predicate<List<ReadRecord>> sink);
     }
 
@@ -127,7 +133,10 @@ final class TimeRanking {
         return last == null || bestFirst.compare(record, last) > 0;
     }
 
-    /** In a file that runs backwards, the best records come last. Their times save reading all the others. */
+    /**
+     * Narrows the range with the timestamps of the records at its other end. If a file was loaded in reverse order, the
+     * best records are there, and this avoids reading all the others.
+     */
     private void narrowFromTheOtherEnd(ObjectNode range) {
         LongSummaryStatistics times = new LongSummaryStatistics();
         reader.read(
@@ -146,7 +155,7 @@ final class TimeRanking {
         }
     }
 
-    /** Moves one bound of a range inwards, to this time. Returns whether the range has any time left. */
+    /** Moves the start or the end of a range inward to this time. Returns false if the range is then empty. */
     private static boolean narrow(ObjectNode range, boolean isFrom, long timeMs, boolean isIncluded) {
         long boundMs = Math.min(timeMs, LAST_BOUND_MS + 1) + (isFrom == isIncluded ? 0 : 1);
         long fromMs = boundOf(range, "from", -1);

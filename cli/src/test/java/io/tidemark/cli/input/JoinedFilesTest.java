@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests files that {@code cat} has made of several. */
+/** Tests files that were concatenated with {@code cat}. */
 class JoinedFilesTest {
     private static final String MARK = "\uFEFF";
     private static final String ROW = "2024-03-09T08:15:00Z,1\n";
@@ -45,7 +45,7 @@ class JoinedFilesTest {
                 Arguments.of("a.log", "2024-03-09 08:15:00 started\n  at here\n", ""));
     }
 
-    /** So many parts fill several buffers. */
+    /** The 3,000 copies of a part fill several read buffers. */
     @ParameterizedTest
     @MethodSource("parts")
     void joinedFileHasTheRecordsOfItsParts(String name, String part, String options) throws IOException {

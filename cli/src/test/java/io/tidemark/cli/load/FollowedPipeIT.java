@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pipe cannot be read again, so what {@code load --follow} does not store of it is lost. */
+/** Tests {@code load --follow} on a pipe. A pipe cannot be read again, so any line that is not stored is lost. */
 @Exhaustive
 final class FollowedPipeIT {
     private static final String ENTRY = "{\"level\":30,\"time\":1716200001000,\"msg\":\"%s\"}";
@@ -69,7 +69,7 @@ final class FollowedPipeIT {
                 Thread.sleep(100);
             }
             pipe.append(lines.get(1) + "\n").flush();
-            // Unlike the method of the process, this one sends SIGTERM without closing the pipe.
+            // Unlike Process.destroy, this sends SIGTERM without closing the pipe.
             load.toHandle().destroy();
             Thread.sleep(500);
             pipe.append(lines.get(2) + "\n" + lines.get(3) + "\n").flush();

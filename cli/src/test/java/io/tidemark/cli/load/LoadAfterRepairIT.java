@@ -47,7 +47,7 @@ final class LoadAfterRepairIT {
         }
     }
 
-    /** The rows are too long to be stored inside an item. */
+    /** The rows are too long to be stored inline in an item, so they end up in a file that the test can damage. */
     private static void append(Path log, String word) throws IOException {
         String rows = ("2024-03-09T08:15:00Z " + word.repeat(1_000) + "\n").repeat(3);
         Files.writeString(log, rows, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

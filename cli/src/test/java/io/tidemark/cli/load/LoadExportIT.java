@@ -217,7 +217,10 @@ final class LoadExportIT {
         assertThat(second.err()).contains("--again doubles", "docs/copy.md");
     }
 
-    /** The source has lost its first records, and a late record moves the others. No file begins like the one before. */
+    /**
+     * In the second export, the source's first records are deleted. In the third, a late record has shifted the others.
+     * So no file begins like an earlier one.
+     */
     @Test
     void exportWithAStoredRecordAtALoadedOffsetIsRefusedUnderAnyName() {
         target.overwrite("a", exported(0, 5, "tea") + exported(1, 6, "rice") + exported(2, 7, "salt"));
@@ -232,7 +235,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void equalRecordsOfOneGrowingExportAreAllWrittenAndAFeedEndsAtOneOfAnotherFile() {
+    void equalRecordsOfOneGrowingExportAreAllWrittenAndFollowEndsAtOneOfAnotherFile() {
         target.overwrite("other", exported(3, 9, "jam"));
         target.load("other");
         target.append(FILE, exported(0, 5, "tea"));
@@ -240,7 +243,7 @@ final class LoadExportIT {
         target.append(FILE, exported(1, 5, "tea"));
         target.load(FILE);
 
-        CommandResult feed = target.follow(
+        CommandResult follower = target.follow(
                 pause -> {
                     if (pause == 2 || pause == 30) {
                         target.append(FILE, pause == 2 ? exported(2, 5, "tea") : exported(3, 9, "jam"));
@@ -249,7 +252,7 @@ final class LoadExportIT {
                 },
                 FILE);
 
-        assertThat(feed.err()).contains("already has the record of line 4");
+        assertThat(follower.err()).contains("already has the record of line 4");
         assertThat(target.values()).containsExactly("jam", "tea", "tea", "tea");
     }
 
@@ -274,7 +277,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void mirrorGoesOnAfterEachFailedRequestWithAFileThatHasGrown() {
+    void mirrorContinuesAfterEachFailedRequestWithAFileThatHasGrown() {
         for (int night = 0; night < 16; night++) {
             int failing = night;
             target.overwrite(FILE, exported(3 * night, 5, "a") + exported(3 * night + 1, 5, "a"));
@@ -299,7 +302,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void equalRecordOfAnotherWriterIsRefusedWithACureThatWorks() {
+    void equalRecordOfAnotherWriterIsRefusedWithAFixThatWorks() {
         source.overwrite(FILE, exported(10, 9, "jam"));
         source.load(FILE);
         writeTexts("tea");
@@ -319,26 +322,26 @@ final class LoadExportIT {
         assertThat(source.load("own").err()).contains("already has the record of line 1");
     }
 
-    /** The notes of a log have no offsets, like those that release 0.11.0 has of an export. */
+    /** The checkpoints of a log have no offsets, so they stand in for those that release 0.11.0 wrote for an export. */
     @ParameterizedTest
     @ValueSource(strings = {"new", "loaded"})
-    void exportThatBeginsLikeAFileWithoutOffsetsNeedsAnAnswerOnce(String answer) {
+    void exportThatBeginsLikeAFileWithoutOffsetsNeedsEqualRowsOnce(String choice) {
         String line = "1970-01-01T00:00:05Z tea";
         target.overwrite("a.log", line + "\n");
         target.load("a.log");
         target.overwrite(FILE, exported(1, 5_000, line) + exported(2, 6_000, "jam"));
 
         assertThat(target.load(FILE).err()).contains("--equal-rows new", "--equal-rows loaded");
-        // A script of release 0.11.0 can have this option, which had no effect there.
+        // A script written for release 0.11.0 may pass this option, which had no effect on exports in that release.
         assertThat(target.load(FILE, "--equal-rows=new").err()).contains("--again", "--equal-rows loaded");
         assertThat(target.records()).hasSize(1);
-        CommandResult answered = answer.equals("new")
+        CommandResult resolved = choice.equals("new")
                 ? target.load(FILE, "--equal-rows=new", "--again")
                 : target.load(FILE, "--equal-rows=loaded");
-        assertThat(answered.err()).isEmpty();
+        assertThat(resolved.err()).isEmpty();
         target.append(FILE, exported(3, 7_000, "rice"));
         assertThat(target.load(FILE).out()).contains("Wrote 1 record");
-        assertThat(target.records()).hasSize(answer.equals("new") ? 4 : 3);
+        assertThat(target.records()).hasSize(choice.equals("new") ? 4 : 3);
     }
 
     @Test
@@ -395,7 +398,7 @@ final class LoadExportIT {
         assertThat(target.values()).containsExactly("tea", "rice");
     }
 
-    /** Each word is a line, and its digit is its second. */
+    /** Each word stands for a line: the digit is the second of its timestamp, and the letter is its message. */
     @ParameterizedTest
     @CsvSource({"1d 2b 4e, 6", "1d 2b 3e, 6", "1d 2e 3c, 6", "1a 2d 3e, 6", "3c 4d 5e, 6", "2b 3c 4d, 3"})
     void pipeMayShareOneLineWithThePipeOfAnotherHost(String second, int stored) {
@@ -471,7 +474,10 @@ final class LoadExportIT {
         assertThat(wide.load("b", "--keep-partitions").err()).contains("already has the record of line 2");
     }
 
-    /** As numbers, the API takes these times for seconds, and for the digits of a date. */
+    /**
+     * If these timestamps were sent as numbers, the API would interpret the first as seconds, and the second as the
+     * digits of a date.
+     */
     @ParameterizedTest
     @ValueSource(longs = {31_795_200_000L, 197_601_011_200L})
     void recordsOfTheSeventiesAreLoadedAndFoundAgain(long time) {
@@ -483,7 +489,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void logIsNotWrittenAgainAfterTheNotesWereDeleted() {
+    void logIsNotWrittenAgainAfterTheCheckpointsWereDeleted() {
         target.append("a.log", "2024-03-09T08:15:00Z tea\n");
         target.load("a.log");
         target.api().bytes(ApiCall.delete(ApiCall.topicPath(LoadNotes.TOPIC)));
@@ -533,7 +539,7 @@ final class LoadExportIT {
     }
 
     @Test
-    void openTransactionAmongTheNotesHidesNone() {
+    void openTransactionAmongTheCheckpointsHidesNone() {
         source.append("a.log", "2024-03-09T08:15:00Z tea\n");
         source.addNotes(List.of());
         String producer = post("/producers", "{'transactional_id':'open'}").replaceAll("[{}]", "");
@@ -600,7 +606,7 @@ final class LoadExportIT {
         post("/transactions/shop:end", "{" + producer + ",'committed':false}");
     }
 
-    /** The clock of the rig is in the past, so the records must be too. */
+    /** The clock of {@link LoadRig} is in the past, so the timestamps of the records must be too. */
     private void write(String records) {
         assertThat(post(
                                 "/topics/" + source.topic() + "/records",

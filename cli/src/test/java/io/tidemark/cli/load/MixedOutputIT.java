@@ -55,7 +55,10 @@ class MixedOutputIT {
         assertThat(times()).endsWith(START_MS + 1, START_MS + 1, START_MS + 2, START_MS + 2);
     }
 
-    /** At first, the text has as many times as the JSON lines, and in a more usual place. */
+    /**
+     * In the first version of the file, as many text lines as JSON lines have a timestamp, and theirs is in a more
+     * common position.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void followedLogIsCutInTheSameWayAfterItHasGrown(boolean isFollowedFirst) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A followed log neither ends nor stalls because of what its service prints. */
+/** Tests that {@code load --follow} neither exits nor stalls, whatever a service prints. */
 @Exhaustive
 final class OddOutputIT {
     private static final String LOG = "app.log";
@@ -255,7 +255,7 @@ final class OddOutputIT {
         return result;
     }
 
-    /** Ignores where the records end. A failure must not print megabytes. */
+    /** Compares the text regardless of record boundaries, and without printing megabytes if it differs. */
     private void assertStored(String text) {
         String stored = String.join("", rig.values()).replace("\n", "");
         String expected = text.replace("\n", "");
@@ -271,7 +271,7 @@ final class OddOutputIT {
         assertThat(rig.records().size()).isEqualTo(before);
     }
 
-    /** Leaves five seconds for each text. */
+    /** Appends one text every five seconds of the simulated clock. */
     private CommandResult followWhileAppending(String file, List<String> texts) {
         List<String> left = new ArrayList<>(texts);
         return rig.follow(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows a service that prints random text between its entries, with cut writes, rotations and restarts. */
+/** Follows a service that prints random text between its entries, with partial writes, rotations and restarts. */
 @Exhaustive
 final class RandomServiceOutputIT {
     private static final String LOG = "app.out";
@@ -28,7 +28,7 @@ final class RandomServiceOutputIT {
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d:");
     private static final int ENTRIES = 25;
 
-    /** An at sign stands for the present time, and a number sign for a number that makes the text unique. */
+    /** In these texts, @ stands for the current time, and # for a number that makes the text unique. */
     private static final List<String> TEXTS = List.of(
             "\n> svc 1.0.# start\n> node svc.js\n",
             "npm warn config production Use `--omit=dev` instead, # times",
@@ -81,8 +81,8 @@ final class RandomServiceOutputIT {
                 Instant now = START.plusMillis(i * 1_001L);
                 while (random.nextBoolean()) {
                     String text = TEXTS.get(random.nextInt(TEXTS.size()));
-                    // If the very first time of a log is ambiguous, the user must give an option.
-                    // So must the user of a log that begins like a table.
+                    // Skip the two cases that need an option: a log whose first timestamp is ambiguous, and a log that
+                    // begins like a table.
                     if ((i == 1 && CLOCK.matcher(text).find()) || (printed.isEmpty() && text.startsWith("id,name"))) {
                         continue;
                     }

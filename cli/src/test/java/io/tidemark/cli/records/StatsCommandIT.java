@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the command {@code stats}, and with it the Java client. */
 class StatsCommandIT {
-    /** The clocks of Oslo go back an hour later. */
+    /** One hour before daylight saving time ends in Oslo. */
     private static final Instant START = Instant.parse("2026-10-25T00:00:00Z");
 
     @AutoClose
@@ -84,13 +84,13 @@ class StatsCommandIT {
     @Test
     void pipeGetsJsonLinesAndATableShowsNoControlCharacter() {
         create("texts", "{'g':'\\u001b[2J','n':12345678901234567890.5,'v':{'a':[1]}}", "{'n':1e3}");
-        String question = "texts --group-by g --sum n --last v";
+        String query = "texts --group-by g --sum n --last v";
 
-        assertThat(stats(question)).isEqualTo(new CommandResult(0, """
+        assertThat(stats(query)).isEqualTo(new CommandResult(0, """
             {"g":"\\u001B[2J","sum_n":12345678901234567890.5,"last_v":{"a":[1]}}
             {"g":null,"sum_n":1000,"last_v":null}
             """, ""));
-        assertThat(stats(question + " --format=table").out()).isEqualTo("""
+        assertThat(stats(query + " --format=table").out()).isEqualTo("""
             g          sum_n                   last_v
             \\u001b[2J  12345678901234567890.5  {"a":[1]}
             (null)     1000                    (null)
@@ -187,10 +187,10 @@ class StatsCommandIT {
     void groupsWithTooManyCharactersAreRefusedAndALongCellDoesNotWidenEachRow() {
         String text = "x".repeat(1_900);
         create("states", "{'g':1,'v':'" + text + "'}", "{'g':2,'v':'" + text + "'}", "{'g':3}");
-        String question = "states --group-by g --last v --count --format table --max-groups ";
+        String query = "states --group-by g --last v --count --format table --max-groups ";
 
-        assertThat(stats(question + 3).err()).contains("more than 3000 characters", "or raise --max-groups.");
-        assertThat(stats(question + 4).out().lines().map(String::length)).containsExactly(210, 1_906, 1_906, 206);
+        assertThat(stats(query + 3).err()).contains("more than 3000 characters", "or raise --max-groups.");
+        assertThat(stats(query + 4).out().lines().map(String::length)).containsExactly(210, 1_906, 1_906, 206);
     }
 
     @Test
@@ -250,10 +250,10 @@ class StatsCommandIT {
     @ParameterizedTest
     @ValueSource(ints = {1, 8})
     @Exhaustive
-    void tinyPagesSplitsAndLostAnswersChangeNothing(int parallel) throws IOException {
+    void tinyPagesSplitsAndLostResponsesChangeNothing(int parallel) throws IOException {
         String name = "many" + parallel;
         createMany(name);
-        String question = name
+        String query = name
                 + " --by=day --group-by=g --count --sum=n --min=n --max=n --last=i --percentile=50,99:n --distinct=n --parallel="
                 + parallel;
         List<String> requests = new CopyOnWriteArrayList<>();
@@ -262,9 +262,9 @@ class StatsCommandIT {
             proxy.refuse(0, request -> !requests.add(request));
             proxy.rewrite(StatsCommandIT::tiny);
 
-            CommandResult result = stats(question, proxy.url());
+            CommandResult result = stats(query, proxy.url());
 
-            assertThat(result).isEqualTo(stats(question));
+            assertThat(result).isEqualTo(stats(query));
             assertThat(result.err()).contains("12 records have");
             assertThat(requests).hasSizeGreaterThan(30);
             assertThat(requests.stream().anyMatch(request -> request.contains("split_bytes")))
@@ -306,7 +306,7 @@ class StatsCommandIT {
                 .replaceAll("(split_bytes\":)\\d+", "$1400");
     }
 
-    /** The times repeat, so most records are late. */
+    /** The timestamps repeat in a cycle, so most records are out of order. */
     private static void createMany(String name) {
         Topic topic = create(name);
         IntStream.range(0, 120)

@@ -132,7 +132,7 @@ final class TailCommandIT {
         assertThat(partitions).allMatch(each -> each.next(Duration.ZERO).isEmpty());
     }
 
-    /** A record counts as new as the newest one before it, among the last records of its partition. */
+    /** Among the last records of a partition, each is ranked by the highest timestamp up to it. */
     private static List<String> expected(List<Written> log, int count) {
         Map<Integer, Integer> newest = new HashMap<>();
         List<Written> last = log.stream().collect(Collectors.groupingBy(Written::partition)).values().stream()

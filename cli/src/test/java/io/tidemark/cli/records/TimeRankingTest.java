@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the ranking with a sort of all records. The log is a list in the written order. */
+/** Compares the ranking with a sort of all records. A list in write order stands in for the topic. */
 class TimeRankingTest {
     private static final int PAGE_RECORDS = 7;
 
@@ -32,7 +32,7 @@ class TimeRankingTest {
         for (int seed = 0; seed < 120; seed++) {
             Random random = new Random(seed);
             int times = 1 + random.nextInt(seed % 2 == 0 ? 4 : 5_000);
-            // A producer can set no time, or microseconds.
+            // A producer may set no timestamp, or one in microseconds.
             long first = List.of(order.equals("time") ? 0L : -1L, 1_000L, 1_779_292_800_000_000L)
                     .get(seed % 3);
             write(
