@@ -189,7 +189,7 @@ class RestoreCommandIT {
         AwsTestEndpoint.enableBackups(live);
         assertRefusedAfterThePause("-2h", "can be restored to a time from");
         assertRefusedAfterThePause("2999-01-01", "is in the future");
-        assertRefusedAfterThePause("soon", "is not a clear time");
+        assertRefusedAfterThePause("soon", "is not a valid, unambiguous time");
     }
 
     private void assertRefusedAfterThePause(String time, String reason) {

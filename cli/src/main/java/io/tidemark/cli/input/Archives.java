@@ -35,7 +35,7 @@ final class Archives {
     /** Returns the message for a failure to read or unpack a file. */
     static String describe(IOException problem) {
         return problem instanceof EOFException || problem instanceof ZipException
-                ? "the gzip file is incomplete or damaged. Get it again."
+                ? "the gzip file is incomplete or damaged. Download or copy it again."
                 : "the file cannot be read: " + problem.getMessage();
     }
 }

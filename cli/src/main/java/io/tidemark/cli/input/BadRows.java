@@ -82,8 +82,7 @@ final class BadRows {
         }
         doubt(new InputException(
                 number,
-                "some bytes are not in the encoding of the file, and are stored as U+FFFD. If the log has another"
-                        + " encoding, name it, such as --encoding windows-1252."));
+                "some bytes are not valid in the file's encoding, and are stored as U+FFFD." + " If the log uses a different encoding, specify it, as in --encoding windows-1252."));
         return line.replace(FileText.UNDECODABLE, '\uFFFD');
     }
 
@@ -113,7 +112,7 @@ final class BadRows {
     void addAborted(long line) {
         aborted++;
         if (aborted > knownAborted) {
-            newRows.accept("left out line " + line + ": its transaction was aborted.");
+            newRows.accept("skipped line " + line + ": its transaction was aborted.");
         }
     }
 
@@ -161,7 +160,7 @@ final class BadRows {
             kindsOfDoubts.add(kind);
         }
         if (doubts > knownDoubts && (isNewKind || doubts % MAX_NAMED == 0)) {
-            newRows.accept(warning + " Such lines so far: " + doubts + ".");
+            newRows.accept(warning + " Affected lines so far: " + doubts + ".");
         }
     }
 
@@ -177,7 +176,7 @@ final class BadRows {
         if ((skips || isSettled) && text.indexOf(FileText.UNDECODABLE) >= 0) {
             throw new BadRow(
                     line,
-                    "the row is not in the encoding of the file. Is it another one, such as --encoding windows-1252?");
+                    "the row is not valid in the file's encoding." + " If the file uses a different encoding, specify it, as in --encoding windows-1252.");
         }
     }
 
@@ -191,7 +190,7 @@ final class BadRows {
     /** Returns the lines of a report, or none if all rows were good. */
     List<String> report() {
         List<String> report = new ArrayList<>();
-        RecordParser.noteCount(report, "left out aborted records", aborted);
+        RecordParser.noteCount(report, "skipped aborted records", aborted);
         if (count > 0) {
             report.add("skipped bad rows: " + count);
             explained.forEach(row -> report.add("  " + row.getMessage()));
@@ -203,7 +202,7 @@ final class BadRows {
                             ", ", "  also lines ", unnamed > 0 ? ", and " + unnamed + " more" : "")));
         }
         if (doubts > 0) {
-            report.add(firstDoubt + " Such lines in total: " + doubts + ".");
+            report.add(firstDoubt + " Affected lines in total: " + doubts + ".");
         }
         return report;
     }

@@ -20,7 +20,7 @@ public abstract class DurationConverter implements ITypeConverter<Duration> {
     /** Some tools mean months by a capital M. Only after hours, as in 1H30M, it is clearly minutes. */
     static final Pattern MONTHS_OR_MINUTES = Pattern.compile("(?:^|[^\\d hH]) *\\d+ *M(?![a-zA-Z])");
 
-    static final String WRITE_MIN = " can mean months or minutes. Write min for minutes, or days, such as 30d";
+    static final String WRITE_MIN = " can mean months or minutes. Use min for minutes, or a number of days such as 30d";
 
     private final Optional<ChronoUnit> plainUnit;
     private final Duration min;

@@ -71,12 +71,12 @@ public final class ExportedRecord {
                     case "too_large" ->
                         throw new BadRow(
                                 line,
-                                "this record was too large to read, so the file lacks its content. Remove the line.");
+                                "this record was too large to export, so the file does not contain" + " its data. Remove the line.");
                     default -> parser.skipChildren();
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw new BadRow(line, "a header, or data of the type BINARY, is not valid base64.");
+            throw new BadRow(line, "a header, or data of type BINARY, is not valid base64.");
         }
         return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition, offset, false);
     }

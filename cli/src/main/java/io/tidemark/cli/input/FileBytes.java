@@ -29,7 +29,7 @@ public final class FileBytes {
         private static final long serialVersionUID = 1L;
 
         ChangedException() {
-            super("the file has changed while it was loaded: it was emptied or overwritten.");
+            super("the file was truncated or overwritten during the load.");
         }
     }
 

@@ -27,7 +27,7 @@ public class InputException extends RuntimeException {
 
         NoRecords(long aborted) {
             super("the file has no records"
-                    + (aborted == 0 ? "." : ", except aborted ones, which are left out: " + aborted + "."));
+                    + (aborted == 0 ? "." : ", except aborted ones, which are skipped: " + aborted + "."));
         }
     }
 
@@ -64,8 +64,7 @@ public class InputException extends RuntimeException {
         OtherFile(long line) {
             super(
                     line,
-                    "another file begins here, with a byte order mark. Split the file before this line."
-                            + " Load the first part, and the second one only if no earlier load had it.");
+                    "a byte order mark shows that another file begins here." + " Split the file before this line and load the first part." + " Load the second part only if it has not been loaded before.");
         }
     }
 
@@ -78,10 +77,7 @@ public class InputException extends RuntimeException {
         MixedQuotes(long line, long firstLineWithQuote) {
             super(
                     line,
-                    "a cell between tabs begins with a quote, but not all quotes"
-                            + (line == firstLineWithQuote ? "" : " from line " + firstLineWithQuote + " on")
-                            + " are valid CSV quoting. If quotes are ordinary text, give --format tsv. If they enclose"
-                            + " cells, close each, write a quote inside a cell twice, and give --format csv.");
+                    "a tab-separated cell begins with a quote, but not all quotes" + (line == firstLineWithQuote ? "" : " from line " + firstLineWithQuote + " on") + " are valid CSV quoting. If quotes are ordinary text, pass --format tsv." + " If they enclose cells, close each quote, double the quotes inside cells, and" + " pass --format csv.");
             this.firstLineWithQuote = firstLineWithQuote;
         }
 
@@ -95,7 +91,7 @@ public class InputException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         TwoTimes(long line, String one, String other) {
-            super(line, "both " + quote(one) + " and " + quote(other) + " look like a time. Choose one with --time.");
+            super(line, "both " + quote(one) + " and " + quote(other) + " look like a timestamp. Choose one with --time.");
         }
     }
 
@@ -123,7 +119,7 @@ public class InputException extends RuntimeException {
 
         /** Returns the refusal of the whole file. */
         InputException refusal() {
-            return new RefusedRow(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""))
+            return new RefusedRow(line(), problem + (isLikelyAlone ? " To skip such rows, pass --skip-bad." : ""))
                     .withExample(super.example);
         }
     }

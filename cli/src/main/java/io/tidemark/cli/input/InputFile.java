@@ -52,7 +52,7 @@ public final class InputFile {
                     && format != InputFormat.JSON
                     && format != InputFormat.JSONL
                     && !beginning.isBlank()) {
-                throw new InputException(option.get() + " needs JSON objects, but the format is " + format + ".");
+                throw new InputException(option.get() + " requires JSON objects, but the file's format is " + format + ".");
             }
             return new Source(file, options, clock, above, format, beginning, schemas, spool, progress);
         }
@@ -326,7 +326,7 @@ public final class InputFile {
 
     private static void requireSettledOrder(Pass pass) {
         if (pass.times().isOrderOpen()) {
-            throw new InputException("either number can be the month");
+            throw new InputException("the order of day and month is ambiguous");
         }
     }
 
@@ -356,8 +356,7 @@ public final class InputFile {
         if (unclear.isPresent()
                 && !pass.times().isOrderProven()
                 && source.options().trial.isEmpty()) {
-            throw new InputException("in " + InputException.quote(unclear.get())
-                            + " and all other times, either number can be the month.")
+            throw new InputException("the order of day and month is ambiguous in " + InputException.quote(unclear.get()) + " and all other timestamps.")
                     .withExample(unclear.get());
         }
         return checked;
@@ -370,8 +369,8 @@ public final class InputFile {
         Consumer<InputRecord> takers = builder.andThen(kept).andThen(source.progress());
         parse(source.options(), source.file().open(), pass.parser(), takers);
         Reading reading = pass.times().finish();
-        List<String> notes = new ArrayList<>(pass.parser().notes());
-        notes.addAll(pass.times().notes());
+        List<String> notes = new ArrayList<>(pass.times().notes());
+        notes.addAll(pass.parser().notes());
         InputSummary summary =
                 builder.build(source.format(), notes, pass.badRows().report());
         if (summary.records() == 0) {

@@ -28,85 +28,84 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--time",
             paramLabel = "FIELD",
-            description = "the field with the time, such as sent or meta.sent; or two, such as date,time; or now,"
-                    + " for a file without times")
+            description = "the field that contains the timestamp, such as sent or meta.sent; several fields," + " such as date,time; or now, for a file without timestamps")
     Optional<String> time = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "FIELD", description = "the field that becomes the key of the record")
+    @Option(names = "--key", paramLabel = "FIELD", description = "the field to use as the record's key")
     Optional<String> key = Optional.empty();
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
             description =
-                    "the zone of times that name none, such as UTC or Europe/Berlin (default: that of this machine)")
+                    "the time zone for timestamps that have none, such as UTC or Europe/Berlin" + " (default: this machine's time zone)")
     Optional<ZoneId> zone = Optional.empty();
 
     @Option(
             names = "--time-format",
             paramLabel = "PATTERN",
-            description = "how times are written, such as 'dd/MM/yyyy HH:mm'")
+            description = "the format of the timestamps, such as 'dd/MM/yyyy HH:mm'")
     Optional<String> timeFormat = Optional.empty();
 
     @Option(
             names = "--time-regex",
             paramLabel = "REGEX",
-            description = "finds the time in a log line; its first group, or its groups named date and time")
+            description = "a regular expression that finds the timestamp in a log line, as its first group or as" + " the groups named date and time")
     Optional<Pattern> timeRegex = Optional.empty();
 
-    @Option(names = "--year", paramLabel = "YEAR", description = "the year of the first line, if the times have none")
+    @Option(names = "--year", paramLabel = "YEAR", description = "the year of the first line, if the timestamps have no year")
     Optional<Integer> year = Optional.empty();
 
     @Option(
             names = "--date",
             paramLabel = "DATE",
-            description = "the date of the first line, such as 2024-03-09, if the times have none")
+            description = "the date of the first line, such as 2024-03-09, if the timestamps have no date")
     Optional<LocalDate> date = Optional.empty();
 
     @Option(
             names = "--other-times",
             paramLabel = "join|split",
-            description = "whether a log line with its time in another place or spelling begins a record")
+            description = "whether a log line with a timestamp in a different position or format is joined to" + " the previous record, or starts a new one")
     Optional<OtherTimes> otherTimes = Optional.empty();
 
     @Option(
             names = "--ignore-beside-time",
-            description = "ignore text beside a time that looks like its zone, or like more of it")
+            description = "ignore text next to a timestamp that looks like its time zone or another part of it")
     boolean ignoresBesideTime;
 
     @Option(
             names = "--dst",
             paramLabel = "earlier|later",
             description =
-                    "which moment a time means, if the clocks skipped or repeated it and the order of the lines does not tell")
+                    "how to interpret a time that a daylight saving change skipped or repeated, if" + " the order of the lines does not show it")
     Optional<Dst> dst = Optional.empty();
 
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "the encoding if it is not UTF-8, such as windows-1252")
+            description = "the file's encoding if it is not UTF-8, such as windows-1252")
     Optional<Charset> encoding = Optional.empty();
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "csv, tsv, jsonl, json or log (default: what the content shows)")
+            description = "csv, tsv, jsonl, json or log (default: detected automatically)")
     Optional<InputFormat> format = Optional.empty();
 
     @Option(
             names = "--columns",
             paramLabel = "NAME",
             split = ",",
-            description = "the names of the columns, if the file has no header")
+            description = "the column names, if the file has no header")
     List<String> columns = new ArrayList<>();
 
     @Option(
             names = "--records",
             paramLabel = "FIELD",
-            description = "the field of a JSON object that has the array of records")
+            description = "the field of a JSON object that contains the array of records")
     Optional<String> records = Optional.empty();
 
-    @Option(names = "--skip-bad", description = "leave out rows that cannot be read, and name them")
+    @Option(names = "--skip-bad", description = "skip rows that cannot be parsed, and list them")
     boolean skipsBad;
 
     /** The advice that these options try out. A trial passes over the doubts that further options will settle. */

@@ -42,14 +42,13 @@ final class JsonEnvelope {
         }
         Optional<String> array = options.time.isEmpty() ? likelyArray(beginning, spellings) : Optional.empty();
         if (array.isPresent()) {
-            throw new InputException("the JSON object has an array with times." + askForRecords(array.get())
-                    + " If the object itself is the record, name its time with --time.");
+            throw new InputException("the JSON object contains an array with timestamps." + askForRecords(array.get()) + " If the object itself is the record, specify its timestamp field with --time.");
         }
         return Optional.empty();
     }
 
     static String askForRecords(String array) {
-        return " If the records are in " + InputException.quote(array) + ", name it with --records.";
+        return " If the records are in " + InputException.quote(array) + ", specify that field with --records.";
     }
 
     /**

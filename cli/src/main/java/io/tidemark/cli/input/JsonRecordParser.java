@@ -222,7 +222,7 @@ final class JsonRecordParser implements RecordParser {
             }
         }
         if (!parser.isExpectedStartArrayToken()) {
-            throw new InputException("the field " + InputException.quote(path) + " of --records is not an array.");
+            throw new InputException("the field " + InputException.quote(path) + " for --records is not an array.");
         }
     }
 
@@ -308,11 +308,11 @@ final class JsonRecordParser implements RecordParser {
         try (JsonParser parser = JSON.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadRow(
-                        line, InputException.quote(json) + " is not a JSON object, so it has no field with a time.");
+                        line, InputException.quote(json) + " is not a JSON object, so it has no timestamp field.");
             }
             collect(parser, "", values, arrays);
             if (parser.nextToken() != null) {
-                throw new BadRow(line, "the line has more than one JSON value. Give --format json.");
+                throw new BadRow(line, "the line has more than one JSON value. Pass --format json.");
             }
         }
         return values;
@@ -346,12 +346,11 @@ final class JsonRecordParser implements RecordParser {
         String reason =
                 problem.getOriginalMessage().replaceAll("(?s)[:(] ?(was expecting|expected|start marker).*", "");
         if (reason.contains("0xfeff")) {
-            return new BadRow(line, "a byte order mark shows that files were joined. Load them one by one.", false);
+            return new BadRow(line, "a byte order mark shows that several files were concatenated. Load them one by one.", false);
         }
         return new BadRow(
                 line,
-                "this is not valid JSON: " + InputException.quote(reason.strip())
-                        + ". Correct it, or give another --format.");
+                "this is not valid JSON: " + InputException.quote(reason.strip()) + ". Correct it, or pass a different --format.");
     }
 
     @Override
@@ -361,8 +360,8 @@ final class JsonRecordParser implements RecordParser {
             otherLines.addNotes(notes);
             return notes;
         }
-        List<String> notes = new ArrayList<>(List.of("output of tidemark read, with keys, headers and times"));
-        RecordParser.noteCount(notes, "aborted records that an earlier release has loaded as committed", keptAborted);
+        List<String> notes = new ArrayList<>(List.of("export of tidemark read, with keys, headers and timestamps"));
+        RecordParser.noteCount(notes, "aborted records that an earlier release loaded as committed", keptAborted);
         return notes;
     }
 }

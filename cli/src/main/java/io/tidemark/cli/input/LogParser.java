@@ -321,8 +321,7 @@ final class LogParser implements RecordParser {
         if (timeLine > 0) {
             badRows.doubt(new InputException(
                     number,
-                    "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
-                            + " with --time-format. If a record has so many lines, give --other-times join."));
+                    "no timestamp was found in 1,000 lines. Specify its position with" + " --time-regex, or its format with --time-format." + " If a record really has that many lines, pass --other-times join."));
         } else if (options.isSettledLog()) {
             giveBannerArrivalTime();
         } else {
@@ -333,7 +332,7 @@ final class LogParser implements RecordParser {
     /** A log can be rotated while its service prints nothing but stack traces. */
     private void giveBannerArrivalTime() {
         badRows.doubt(new InputException(
-                bannerStart, "the file begins with text that has no time, so that text gets its arrival time."));
+                bannerStart, "the file begins with text that has no timestamp, so that text is stored with its" + " arrival time."));
         timeLine = bannerStart;
         timestampMs = times.nowMs();
         hasOwnTime = false;
@@ -355,13 +354,13 @@ final class LogParser implements RecordParser {
 
     private InputException noTime() {
         String cause = options.timeRegex.isPresent()
-                ? " does not fit --time-regex, nor do the next lines."
-                : " does not begin with a date and time, nor do the next lines.";
+                ? " does not match --time-regex, nor do the following lines."
+                : " does not begin with a date and time, nor do the following lines.";
         String ofFields = options.time
                 .map(name -> "No line is JSON or logfmt with the field " + InputException.quote(name) + ".")
-                .orElse("If it is in a field of JSON or logfmt, name that with --time.");
+                .orElse("If the timestamp is in a JSON or logfmt field, specify that field with --time.");
         String guesses =
-                "If the lines have no time, give --time now. " + ofFields + " For a table, give its --format. ";
+                "If the lines have no timestamps, pass --time now. " + ofFields + " For a CSV or TSV file, pass its --format. ";
         return new InputException.NoTime(bannerStart, InputException.quote(firstOfBanner) + cause, guesses)
                 .withExample(firstOfBanner);
     }
@@ -413,16 +412,16 @@ final class LogParser implements RecordParser {
     List<String> notesOnLines() {
         List<String> notes = new ArrayList<>();
         if (!options.readsObjects) {
-            notes.add("continues an earlier load, so JSON lines can join the record above them, as in release 0.5.0."
-                    + " The next file of the log, or a new topic, gets a record for each");
+            notes.add("this continues an earlier load, so JSON lines may be joined to the previous record, as in"
+                    + " release 0.5.0. They become separate records in the log's next file, or in a new topic");
         }
-        RecordParser.noteCount(notes, "lines above the first time, joined to the first record", bannerLines);
-        RecordParser.noteCount(notes, "lines without a time, joined to the record before", joinedLines);
-        RecordParser.noteCount(notes, "lines of text, in records with the time of a JSON line", linesBesideObjects);
+        RecordParser.noteCount(notes, "lines before the first timestamp, joined to the first record", bannerLines);
+        RecordParser.noteCount(notes, "lines without a timestamp, joined to the previous record", joinedLines);
+        RecordParser.noteCount(notes, "plain-text lines, stored with the timestamp of a JSON line", linesBesideObjects);
         notes.addAll(starts.notes());
         beside.note().ifPresent(notes::add);
         RecordParser.noteCount(notes, "skipped header lines" + (layout.isFlowLog() ? "" : " with #"), headerLines);
-        RecordParser.noteCount(notes, "lines without a time, skipped with the bad row before", linesOfBadRows);
+        RecordParser.noteCount(notes, "lines without a timestamp, skipped with the preceding bad row", linesOfBadRows);
         return notes;
     }
 }

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * or if it continues the times around it. What is in between is a doubt.
  */
 final class RecordStarts {
-    private static final String JOIN = " If such a line is a part of a record, give --other-times join.";
+    private static final String JOIN = " If such a line is part of the previous record, pass --other-times join.";
     private static final long DISORDER_MS = Duration.ofMinutes(5).toMillis();
     private static final long UNRELATED_MS = Duration.ofDays(30).toMillis();
     private static final int MIN_SUSPECT_LINES = 5;
@@ -121,7 +121,7 @@ final class RecordStarts {
             throw new InputException(
                     number,
                     InputException.quote(line)
-                            + " has a kind of date that no earlier record has. If such a line begins one, give --other-times split.");
+                            + " has a date format that no earlier record has." + " If such a line starts a record, pass --other-times split.");
         }
         if (verdict == Verdict.DOUBT) {
             throw doubt(new Line(number, line, other.hasZone() && !other.place().isInObject()));
@@ -364,31 +364,31 @@ final class RecordStarts {
             return;
         }
         if (style.filter(file -> file.place() == Place.LOGFMT).isPresent() && Logfmt.isEntry(line)) {
-            throw unread(number, line, " has no time in a clear spelling.");
+            throw unread(number, line, " has no timestamp in a recognized format.");
         }
         if (isAmongObjects() && JsonRecordParser.fieldsOf(line).isPresent()) {
             if (isStrayObject(line, recordLine, options, times.spellings())) {
                 return;
             }
             String problem = options.time
-                    .map(name -> " has no time in the field " + InputException.quote(name) + ".")
-                    .orElse(" has no clear time. If one of its fields is the time, name it with --time.");
+                    .map(name -> " has no timestamp in the field " + InputException.quote(name) + ".")
+                    .orElse(" has no recognizable timestamp. If one of its fields is the timestamp," + " specify it with --time.");
             throw unread(number, line, problem).withExample(null);
         }
         if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
             throw unread(number, line, " seems to begin with a date, but not in " + expected());
         }
         if (hasClockLike(recordLine, line)) {
-            throw unread(number, line, " seems to have a time, but not with a date in " + expected());
+            throw unread(number, line, " seems to have a time, but no date in " + expected());
         }
         noteSuspect(number, line);
     }
 
     private String expected() {
         if (options.timeRegex.isPresent()) {
-            return "the form of --time-regex.";
+            return "the form that --time-regex matches.";
         }
-        return options.timeFormat.isPresent() ? "the spelling of --time-format." : "a clear spelling.";
+        return options.timeFormat.isPresent() ? "the format of --time-format." : "a recognized format.";
     }
 
     private static InputException unread(long number, String line, String problem) {
@@ -449,7 +449,7 @@ final class RecordStarts {
         Line first = suspects.get(0);
         return new InputException(
                         first.number(),
-                        InputException.quote(first.text()) + " seems to have a time that would not be read." + JOIN)
+                        InputException.quote(first.text()) + " seems to have a timestamp that would be ignored." + JOIN)
                 .withExample(first.text());
     }
 
@@ -458,25 +458,21 @@ final class RecordStarts {
                 line.number(),
                 InputException.quote(line.text())
                         + (line.text().startsWith("{")
-                                ? " has a time, and may be a record of its own."
-                                : " has its time in another place or spelling than "
-                                        + InputException.quote(
-                                                typical.orElseThrow().time().text())
-                                        + ", and it does not fit the times around it.")
+                                ? " has a timestamp, and may be a separate record."
+                                : " has a timestamp in a different position or format than " + InputException.quote(
+                                                typical.orElseThrow().time().text()) + ", and it is out of sequence with the surrounding lines.")
                         + JOIN
-                        + " If it begins one, give --other-times split."
-                        + (line.hasZone() && !style.orElseThrow().hasZone()
-                                ? " If its zone is a word of its message, give --ignore-beside-time."
+                        + " If it starts a new record, pass --other-times split." + (line.hasZone() && !style.orElseThrow().hasZone()
+                                ? " If what looks like its time zone is part of the message, pass" + " --ignore-beside-time."
                                 : ""));
     }
 
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (joinedOthers > 0) {
-            notes.add("joined lines with a time in another place or spelling: " + joinedOthers + ", the first is line "
-                    + firstJoinedOther);
+            notes.add("lines with a timestamp in a different position or format, joined to the previous record: " + joinedOthers + " (first on line " + firstJoinedOther + ")");
         }
-        RecordParser.noteCount(notes, "records with their time in another place or spelling", splitOthers);
+        RecordParser.noteCount(notes, "records whose timestamp was found in a different position or format", splitOthers);
         return notes;
     }
 }

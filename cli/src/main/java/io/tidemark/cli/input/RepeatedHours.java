@@ -117,8 +117,7 @@ final class RepeatedHours {
                     ended.firstLine(),
                     ended.text(),
                     TimeDoubt.CLOCK_CHANGE,
-                    "was repeated when the clocks changed in " + ended.zone() + ", and the order of the lines does not"
-                            + " show which one it is. Give --dst earlier or --dst later, or another --zone."));
+                    "occurred twice when the clocks changed in " + ended.zone() + ", and the order of the lines does not show which one is meant." + " Pass --dst earlier or --dst later, or a different --zone."));
         }
     }
 

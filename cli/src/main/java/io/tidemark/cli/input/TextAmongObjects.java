@@ -96,8 +96,8 @@ final class TextAmongObjects {
             notes.addAll(log.notesOnLines());
         }
         if (usedMachineZone()) {
-            notes.add("text in the time zone " + times.lastZone());
+            notes.add("time zone of plain-text lines: " + times.lastZone());
         }
-        RecordParser.noteCount(notes, "lines of text that an earlier load has skipped", skippedLines);
+        RecordParser.noteCount(notes, "plain-text lines that an earlier load skipped", skippedLines);
     }
 }

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * if they repeat it as they would a zone.
  */
 final class TextBesideTime {
-    private static final String IGNORE = " If it does not belong to the time, give --ignore-beside-time.";
+    private static final String IGNORE = " If it is not part of the timestamp, pass --ignore-beside-time.";
 
     /** Zeros after the seconds, and digits after the milliseconds, change nothing. */
     private static final Pattern NO_CHANGE = Pattern.compile("(?<=[.,]\\d{3})\\d+|(?:[:.,]0+(?![\\d]))*");
@@ -155,8 +155,7 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     found.time().text(),
-                    "ends with a number that may be its zone, but an earlier time has " + first + "." + IGNORE
-                            + " If the lines have several zones, give a --time-format that ends with X.");
+                    "ends with a number that may be its UTC offset, but an earlier timestamp has " + first + "." + IGNORE + " If the lines have different offsets, pass a --time-format that ends with X.");
         }
     }
 
@@ -169,8 +168,7 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     time,
-                    "differs from the times above it: only some have AM or PM. If that is a word of the message, give a"
-                            + " --time-format without it, and --ignore-beside-time. Otherwise give --other-times split.");
+                    "differs from the earlier timestamps: only some have AM or PM." + " If that word is part of the message, pass a --time-format without it, and" + " --ignore-beside-time. Otherwise, pass --other-times split.");
         }
     }
 
@@ -227,7 +225,7 @@ final class TextBesideTime {
             fractionBeforeComma = Optional.of(new TimeDoubt(
                     number,
                     time,
-                    "may end at its comma, as other times do. Name the fields of the file with --columns."));
+                    "may end at its comma, as other timestamps do." + " If this is a CSV file, name its columns with --columns."));
         }
     }
 
@@ -248,7 +246,7 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     time.text(),
-                    "has no zone, but a line above it names " + zoneAbove.get().name() + ". Give the --zone.");
+                    "has no time zone, but an earlier line mentions " + zoneAbove.get().name() + ". Specify the time zone with --zone.");
         }
         Optional<Zone> near = zones.near(line, end).or(() -> zoneBefore(line, found));
         Optional<String> doubt = near.filter(zone -> times.isChangedBy(time, zone))
@@ -276,10 +274,8 @@ final class TextBesideTime {
             zoneNearby = Optional.of(new TimeDoubt(
                     number,
                     time.text(),
-                    "stands beside " + InputException.quote(text) + ", which may be its zone. Name the zone of"
-                            + " the times with --zone, and give --ignore-beside-time."
-                            + (isReadable
-                                    ? " If only such lines have this zone, give --other-times split instead."
+                    "is next to " + InputException.quote(text) + ", which may be its time zone. Specify the time zone with --zone, and pass" + " --ignore-beside-time." + (isReadable
+                                    ? " If only such lines are in that time zone, pass --other-times" + " split instead."
                                     : "")));
         }
         // A feed has no last line to wait for.
@@ -320,11 +316,11 @@ final class TextBesideTime {
     }
 
     Optional<String> note() {
-        return zoneNearby.map(doubt -> "text like a zone is a part of the message, first in line " + doubt.line());
+        return zoneNearby.map(doubt -> "text that looks like a time zone is treated as part of the message (first on line " + doubt.line() + ")");
     }
 
     private static InputException readInPart(long number, String line, Found found, String rest) {
-        String problem = "is followed by " + InputException.quote(rest) + ", which would change it." + IGNORE;
+        String problem = "is followed by " + InputException.quote(rest) + ", which would change its value." + IGNORE;
         return new TimeDoubt(number, found.time().text(), problem).withExample(line.substring(found.start()));
     }
 }

@@ -74,17 +74,15 @@ final class TimeAdvice {
                 .map(orders -> orders.stream().filter(passesTrial).toList())
                 .filter(orders -> !orders.isEmpty())
                 .findFirst()
-                .map(orders -> "To read the times, give " + describe(orders) + ".");
+                .map(orders -> "To parse the timestamps, pass " + describe(orders) + ".");
     }
 
     /** Returns the sentences for times that no known options read. */
     static String general(String example, boolean isLog) {
-        return (CLOCK.matcher(example).lookingAt() ? "If the lines have no date, give --date. Otherwise the" : "The")
-                + " format of the times is unknown. "
-                + (isLog
-                        ? "Write a --time-regex whose first group is the time: for example, ^\\S+ (\\S+ \\S+) takes the second and third word. "
-                        : "")
-                + "In a --time-format, dd/MM/yyyy HH:mm:ss stands for 31/12/2024 23:59:00.";
+        return (CLOCK.matcher(example).lookingAt() ? "If the lines have no date, pass --date. Otherwise, the" : "The")
+                + " timestamp format is unknown. " + (isLog
+                        ? "Pass a --time-regex whose first group is the timestamp." + " For example, ^\\S+ (\\S+ \\S+) selects the second and third words. "
+                        : "") + "In a --time-format, dd/MM/yyyy HH:mm:ss matches 31/12/2024 23:59:00.";
     }
 
     /** The options differ only in the order of day, month and year. */

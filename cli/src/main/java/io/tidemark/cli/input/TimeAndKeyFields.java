@@ -111,9 +111,7 @@ final class TimeAndKeyFields {
             String chosen = InputException.quote(timeFields.get(0));
             throw new InputException(
                     line,
-                    "the objects above have their time in " + chosen + ", and this one in another field. To take that,"
-                            + " give --other-times split. To join the line, give --time " + chosen
-                            + " --other-times join.");
+                    "the preceding objects have their timestamp in " + chosen + ", but this one has it in another field. To use that field, pass --other-times" + " split. To join the line to the previous record, pass --time " + chosen + " --other-times join.");
         }
         return writtenTime(line, fields);
     }
@@ -137,7 +135,7 @@ final class TimeAndKeyFields {
 
     static InputException missing(String name, String option) {
         return new InputException(
-                "no record has the field " + InputException.quote(name) + " that " + option + " names.");
+                "no record has the field " + InputException.quote(name) + " for " + option + ".");
     }
 
     /** Returns the field that was found to have the time. */
@@ -149,9 +147,9 @@ final class TimeAndKeyFields {
         List<String> notes = new ArrayList<>();
         String names = timeFields.stream().map(InputException::quote).collect(Collectors.joining(" and "));
         if (usesNow || (options.asksForNow() && timeFields.isEmpty())) {
-            notes.add("each record gets the time of the load");
+            notes.add("each record gets the time of the load as its timestamp");
         } else if (!timeFields.isEmpty()) {
-            notes.add("time in the field" + (timeFields.size() == 1 ? " " : "s ") + names);
+            notes.add("timestamp field" + (timeFields.size() == 1 ? ": " : "s: ") + names);
         }
         if (withoutKey > 0) {
             notes.add("records without a key: " + withoutKey);
@@ -217,14 +215,12 @@ final class TimeAndKeyFields {
 
     private InputException noTime(long line, Map<String, String> fields) {
         String reason = options.timeFormat
-                .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
-                        + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
-                .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
-                        + " if necessary. If there is none, give --time now. For a log, give --format log.");
+                .map(pattern -> "no field matches --time-format " + InputException.quote(pattern) + ". In a pattern, dd, MM and HH require two digits, while d, M and H also accept one.")
+                .orElse("no field has a timestamp in a recognized format." + " Specify the field with --time, and if necessary its format with --time-format." + " If there is none, pass --time now. For a log, pass --format log.");
         Optional<String> likely = firstField(fields, TimeAndKeyFields::mayBeDate);
         String skipping = badRows.skips()
                 ? ""
-                : " If only this row has no time, such as a row of units, --skip-bad leaves it out, also with --time.";
+                : " If only this row has no timestamp, such as a row of units, skip it with" + " --skip-bad, which also works with --time.";
         return missingField(line, reason + skipping, fields)
                 .withExample(likely.map(fields::get).map(String::strip).orElse(null));
     }
@@ -246,7 +242,7 @@ final class TimeAndKeyFields {
         String names = fields.entrySet().stream()
                 .limit(20)
                 .map(field -> InputException.quote(field.getKey())
-                        + (isDuration(field.getKey(), field.getValue()) ? " (a duration, not a time)" : ""))
+                        + (isDuration(field.getKey(), field.getValue()) ? " (a duration, not a timestamp)" : ""))
                 .collect(Collectors.joining(", "));
         return new BadRow(line, reason + (names.isEmpty() ? "" : " The fields are " + names + "."), false);
     }
@@ -267,8 +263,7 @@ final class TimeAndKeyFields {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has no zone, but the name of its field has "
-                            + zoneInName.get().name() + ". Give the --zone.");
+                    "has no time zone, but the name of its field contains " + zoneInName.get().name() + ". Specify the time zone with --zone.");
         }
         return time;
     }
@@ -282,7 +277,7 @@ final class TimeAndKeyFields {
                 throw e;
             }
             badRows.doubt(e);
-            throw new BadRow(line, "its time is not clear.");
+            throw new BadRow(line, "its timestamp is ambiguous.");
         }
     }
 
@@ -319,15 +314,12 @@ final class TimeAndKeyFields {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has no zone, but " + InputException.quote(name) + " may be its offset. Give the --zone.");
+                    "has no time zone, but " + InputException.quote(name) + " may be its UTC offset. Specify the time zone with --zone.");
         }
         partOfTime(calendar, name, value).ifPresent(part -> {
             throw new InputException(
                     line,
-                    InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and "
-                            + InputException.quote(name) + " may be its " + part + ". Join them with --time "
-                            + InputException.quote(chosen + "," + name) + ", or give --time "
-                            + InputException.quote(chosen) + " for it alone.");
+                    InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and " + InputException.quote(name) + " may be its " + part + ". Combine them with --time " + InputException.quote(chosen + "," + name) + ", or pass --time " + InputException.quote(chosen) + " to use only that field.");
         });
     }
 
@@ -340,7 +332,7 @@ final class TimeAndKeyFields {
             return isClock ? Optional.of("time of day") : Optional.empty();
         }
         if (value.equalsIgnoreCase("PM") && time.timeOfDay().orElseThrow().getHour() < 12) {
-            return Optional.of("half of the day");
+            return Optional.of("AM/PM marker");
         }
         boolean isZone = options.zone.isEmpty()
                 && ZONE_FIELDS.contains(name.toLowerCase(Locale.ROOT))
@@ -349,7 +341,7 @@ final class TimeAndKeyFields {
                         .whole(value)
                         .filter(zone -> isChangedBy(time, zone))
                         .isPresent();
-        return isZone ? Optional.of("zone") : Optional.empty();
+        return isZone ? Optional.of("time zone") : Optional.empty();
     }
 
     private boolean isChangedBy(WrittenTime time, Zone zone) {

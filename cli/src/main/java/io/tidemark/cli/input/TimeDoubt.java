@@ -4,16 +4,16 @@ package io.tidemark.cli.input;
 final class TimeDoubt extends InputException {
     private static final long serialVersionUID = 1L;
 
-    static final String CLOCK_CHANGE = " The clocks changed at that time: add an offset, such as +01:00.";
+    static final String CLOCK_CHANGE = " The clocks changed at that time, so add a UTC offset, such as +01:00.";
     static final String ABBREVIATION =
-            " An abbreviation can mean several zones: write an offset or a name, such as +02:00 or Europe/Berlin.";
+            " An abbreviation can mean several time zones, so use an offset or a name, such as" + " +02:00 or Europe/Berlin.";
 
     /** What to do if the time was typed on the command line. */
     final String hint;
 
     /** The advice continues the sentence "The time … ". */
     TimeDoubt(long line, String time, String hint, String advice) {
-        super(line, "the time " + quote(time) + " " + advice);
+        super(line, "the timestamp " + quote(time) + " " + advice);
         this.hint = hint;
     }
 

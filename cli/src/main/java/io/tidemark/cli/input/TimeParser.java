@@ -155,16 +155,16 @@ final class TimeParser {
 
     List<String> notes() {
         List<String> notes = new ArrayList<>();
-        firstTime.ifPresent(time -> notes.add("times like " + InputException.quote(time)));
-        unit.ifPresent(name -> notes.add(name + " since 1970"));
-        orderMatters.ifPresent(time -> notes.add(reading.isDayFirst() ? "day before month" : "month before day"));
+        firstTime.ifPresent(time -> notes.add("timestamps look like " + InputException.quote(time)));
+        unit.ifPresent(name -> notes.add("timestamp unit: " + name + " since 1970"));
+        orderMatters.ifPresent(time -> notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
         firstDateFromAbove.ifPresent(
-                date -> notes.add("the first line is of " + date + ", as earlier loads of this log show"));
+                date -> notes.add("date of the first line: " + date + ", based on earlier loads of this log"));
         if (usedZone) {
-            notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
+            notes.add("time zone: " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
         }
         if (!reading.repeatedHours().orders().isEmpty()) {
-            notes.add("the hour that the clocks repeated follows the order of the lines");
+            notes.add("timestamps in the repeated hour at the end of daylight saving time are resolved by" + " the order of the lines");
         }
         return notes;
     }
@@ -172,7 +172,7 @@ final class TimeParser {
     /** Returns the time in epoch milliseconds. */
     long parse(long line, WrittenTime time) {
         if (time.text().isEmpty()) {
-            throw new BadRow(line, "the record has no time. Give it one, or remove it.");
+            throw new BadRow(line, "the record has no timestamp. Add one, or remove the record.");
         }
         if (time instanceof Invalid invalid) {
             throw bad(line, time, invalid.reason()).withExample(invalid.needsFormat() ? time.text() : null);
@@ -184,7 +184,7 @@ final class TimeParser {
             throw bad(line, time, TimeSpellings.doesNotExist(e));
         }
         if (timeMs < 0) {
-            throw bad(line, time, "is before 1970, which a record cannot be.");
+            throw bad(line, time, "is before 1970, which is not supported.");
         }
         hasDatesAlone |= !time.hasTimeOfDay();
         if (firstTime.isEmpty()) {
@@ -235,11 +235,11 @@ final class TimeParser {
         BigDecimal number = new BigDecimal(time.text());
         int index = unitOf(number)
                 .or(() -> unitOfFutureTime(line, number))
-                .orElseThrow(() -> bad(line, time, "is not between 2001 and now, in seconds or a finer unit.")
+                .orElseThrow(() -> bad(line, time, "is not a Unix time between 2001 and now, in seconds or a smaller unit.")
                         .withExample(time.text()));
         String name = UNITS.get(index);
         if (!unit.orElse(name).equals(name)) {
-            throw bad(line, time, "is in " + name + ", but earlier times are in " + unit.get() + ". Use one unit.");
+            throw bad(line, time, "is in " + name + ", but earlier timestamps are in " + unit.get() + ". Use the same unit for all.");
         }
         unit = Optional.of(name);
         return toMillis(number, index);
@@ -316,8 +316,7 @@ final class TimeParser {
                     line,
                     time.text(),
                     TimeDoubt.CLOCK_CHANGE,
-                    "was skipped when the clocks changed in " + where
-                            + ". Give --dst earlier or --dst later, or another --zone."));
+                    "was skipped when the clocks changed in " + where + ". Pass --dst earlier or --dst later, or a different --zone."));
         }
         return options.dst.equals(Optional.of(InputOptions.Dst.LATER))
                 ? before
@@ -340,11 +339,9 @@ final class TimeParser {
                         line,
                         time.text(),
                         TimeDoubt.ABBREVIATION,
-                        "has the abbreviation " + name + ", which can mean several zones. Give a --zone that uses it"
-                                + ZoneSpellings.userOf(name)
+                        "has the abbreviation " + name + ", which can mean several time zones. Pass a --zone that uses it" + ZoneSpellings.userOf(name)
                                         .map(id -> ", such as --zone " + id)
-                                        .orElse("")
-                                + ". With --ignore-beside-time, only --zone counts."));
+                                        .orElse("") + ". With --ignore-beside-time, the abbreviation is ignored and only --zone applies."));
     }
 
     /** With --time-format, an abbreviation needs no --zone if all zones that use it agree, as they do on SGT. */
@@ -389,8 +386,7 @@ final class TimeParser {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has day and month in another order than the times before it. Correct it, or give --time-format"
-                            + " and --skip-bad.");
+                    "has day and month in a different order than the earlier timestamps." + " Correct it, or pass --time-format and --skip-bad.");
         }
         isOrderProven |= fitsDayFirst != fitsMonthFirst;
     }
@@ -404,7 +400,7 @@ final class TimeParser {
                 .map(LocalDate::getYear)
                 .or(() -> options.year.map(option -> firstYear(time, option)))
                 .orElseThrow(() ->
-                        new TimeDoubt(line, time.text(), "has no year. Give the year of the first line with --year."));
+                        new TimeDoubt(line, time.text(), "has no year. Specify the year of the first line with --year."));
         int lastMonth = lastWithoutYear.map(LocalDate::getMonthValue).orElse(time.month());
         int step = Math.abs(time.month() - lastMonth) == 11 ? Integer.signum(lastMonth - time.month()) : 0;
         LocalDate date = LocalDate.of(year + step, time.month(), time.day());
@@ -412,8 +408,7 @@ final class TimeParser {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "is more than a week before the line above it, so its year is not clear. Split the file here, and"
-                            + " load each part with its --year.");
+                    "is more than a week earlier than the previous line, so its year is ambiguous." + " Split the file here, and load each part with its own --year.");
         }
         lastWithoutYear = Optional.of(date);
         return date;
@@ -435,7 +430,7 @@ final class TimeParser {
     /** Takes the first day on which the time is not long before the line above it. */
     private LocalDate dateFromOption(long line, Calendar time) {
         LocalDate first = options.date.orElseThrow(
-                () -> new TimeDoubt(line, time.text(), "has no date. Give the date of the first line with --date."));
+                () -> new TimeDoubt(line, time.text(), "has no date. Specify the date of the first line with --date."));
         LocalTime timeOfDay = time.timeOfDay().orElseThrow();
         boolean isFirst = lastWithoutDate.isEmpty();
         LocalDateTime lowest = lastWithoutDate
@@ -452,6 +447,6 @@ final class TimeParser {
     }
 
     private static BadRow bad(long line, WrittenTime time, String reason) {
-        return new BadRow(line, "the time " + InputException.quote(time.text()) + " " + reason);
+        return new BadRow(line, "the timestamp " + InputException.quote(time.text()) + " " + reason);
     }
 }

@@ -229,26 +229,24 @@ final class TimeSpellings {
     private Invalid unclear(String text) {
         Optional<String> reason = options.timeFormat.isPresent() ? Optional.empty() : otherRemedy(text);
         String spelling = options.timeFormat
-                .map(format -> "does not fit --time-format " + InputException.quote(format) + ".")
-                .orElse("is not in a clear spelling.");
+                .map(format -> "does not match --time-format " + InputException.quote(format) + ".")
+                .orElse("is not in a recognized format.");
         return new Invalid(text, Form.PATTERN, reason.orElse(spelling), reason.isEmpty());
     }
 
     private Optional<String> otherRemedy(String text) {
         if (SPREADSHEET_DAYS.matcher(text).matches()) {
             return Optional.of(
-                    "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.");
+                    "looks like a spreadsheet's serial date number." + " Format the column as a date, and save the file again.");
         }
         if (isTimeOfDay(text)) {
             return Optional.of(
-                    "has no date. If another field has it, name both, as in --time date,time. Otherwise give --date.");
+                    "has no date. If the date is in another field, list both, as in --time" + " date,time. Otherwise, pass --date.");
         }
         return at(text, 0)
                 .filter(WrittenTime::hasTimeOfDay)
-                .map(time -> "ends with "
-                        + InputException.quote(
-                                text.substring(time.text().length()).strip())
-                        + ", which is no known zone. Give the --zone, and a --time-format with this text in quotes.");
+                .map(time -> "ends with " + InputException.quote(
+                                text.substring(time.text().length()).strip()) + ", which is not a known time zone. Pass --zone, and a --time-format that has this" + " text in quotes.");
     }
 
     private Optional<WrittenTime> whole(String text) {
@@ -444,7 +442,7 @@ final class TimeSpellings {
 
     /** Returns the end of the sentence "The time … ". */
     static String doesNotExist(Throwable problem) {
-        return "does not exist (" + problem.getMessage() + "). Correct it, or give --time-format.";
+        return "does not exist (" + problem.getMessage() + "). Correct it, or pass --time-format.";
     }
 
     static int length(Optional<Zone> zone) {

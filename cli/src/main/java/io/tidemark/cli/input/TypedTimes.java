@@ -84,8 +84,7 @@ public final class TypedTimes {
                     ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), start.toInstant())
                     : onCalendar(text, unnamed, start.toInstant());
         } catch (InputException | DateTimeException e) {
-            throw new InputException(InputException.quote(typed) + " is not a clear time since 1970. Write it like "
-                    + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? doubt.hint : ""));
+            throw new InputException(InputException.quote(typed) + " is not a valid, unambiguous time since 1970. Use a form such as " + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? doubt.hint : ""));
         }
     }
 
@@ -131,7 +130,7 @@ public final class TypedTimes {
         Instant time = Instant.ofEpochMilli(parser.parse(1, written));
         parser.finish();
         if (parser.orderMatters().isPresent()) {
-            throw new InputException("either number can be the month");
+            throw new InputException("the order of day and month is ambiguous");
         }
         return written instanceof WrittenTime.Count ? time.atZone(zone) : readIn(parser.lastZone(), time);
     }

@@ -51,11 +51,7 @@ final class ExportedSchemaCheck {
         Optional<String> problem =
                 path.flatMap(own -> problem(own, decoder -> decoder.decode(part, input.record()), exported));
         if (problem.isPresent()) {
-            throw new CommandFailure("line " + input.line() + ": the " + (part == RecordPart.KEY ? "key" : "value")
-                    + " names the schema "
-                    + path.orElseThrow().replaceAll(".*/", "") + ", " + problem.get()
-                    + " Import the schemas with their ids. Or register the newest one under a new subject, and give that with "
-                    + FileSchemas.optionOf(part) + ". With --again, the records keep their bytes anyway.");
+            throw new CommandFailure("line " + input.line() + ": the " + (part == RecordPart.KEY ? "key" : "value") + " refers to schema " + path.orElseThrow().replaceAll(".*/", "") + ", " + problem.get() + " Import the schemas with their IDs, or register the newest one under a new subject" + " and pass that subject to " + FileSchemas.optionOf(part) + ". To load the records unchanged anyway, pass --again.");
         }
     }
 
@@ -69,9 +65,9 @@ final class ExportedSchemaCheck {
                             .filter(here -> isSame(here, exported))
                             .isPresent()
                     ? Optional.empty()
-                    : Optional.of("which is another schema here: a read would not show what the export has.");
+                    : Optional.of("which is a different schema in this registry, so the record would be decoded" + " differently than in the export.");
         } catch (ApiRefusal | SchemaException e) {
-            return Optional.of("but whether it means the same here is unknown: " + e.getMessage());
+            return Optional.of("which could not be compared with the schema in this registry: " + e.getMessage());
         }
     }
 

@@ -61,9 +61,8 @@ final class FileEncoder {
         } catch (MisfitException e) {
             String advice = id == schemas.latestId()
                     ? ""
-                    : " The load of this file began with that schema. Put newer records into a file of their own.";
-            throw refusal.apply("this does not fit schema " + id + " of " + schemas.subject() + ": " + e.getMessage()
-                    + "." + advice);
+                    : " The first load of this file used that schema. Put newer records into a separate file.";
+            throw refusal.apply("this does not match schema " + id + " of " + schemas.subject() + ": " + e.getMessage() + "." + advice);
         }
     }
 }

@@ -122,7 +122,7 @@ final class FileSchemas implements SchemaStep {
                 .map(Decoded::json)
                 .orElseGet(() -> part.of(record).filter(bytes -> bytes.isEmpty() || bytes.at(0) != 0))
                 .orElseThrow(() -> refusal.apply(
-                        optionOf(part) + " needs JSON, but the source of this export could not decode the record."));
+                        optionOf(part) + " requires JSON, but the record could not be decoded when it was exported."));
         // Many files begin with the same key, so the value helps to tell them apart.
         return Optional.of(encoder.encode(
                 json, part == RecordPart.KEY ? record.value().orElse(Bytes.EMPTY) : Bytes.EMPTY, refusal));

@@ -103,7 +103,7 @@ record FirstPass(
         if (checked.bytes() < size) {
             report.warn(
                     file.path(),
-                    "the last line has no end yet. A later load writes it, when it has one or " + until + ".");
+                    "the last line has no line ending yet. A later load will write it once it is" + " complete or " + until + ".");
         }
         return checked;
     }
@@ -142,8 +142,7 @@ record FirstPass(
             CheckedFile checked = tryCheck(file, wholeLines, true).orElseThrow(() -> e);
             report.warn(
                     file.path(),
-                    "the last line has no end and cannot be read yet, so it is left out. A later load writes it when"
-                            + " it is complete. The reason is: " + e.getMessage());
+                    "the last line has no line ending and cannot be parsed yet, so it is skipped." + " A later load will write it once it is complete. The error was: " + e.getMessage());
             return checked;
         }
     }
@@ -235,7 +234,7 @@ record FirstPass(
     static void requireFitsRequest(CheckedFile file, InputSummary summary) {
         if (!file.isFollowedLog() && summary.largestRecordBytes() > ProduceLimits.MAX_RECORD_BYTES) {
             throw new InputException(
-                    summary.largestRecordLine(), "the record has more than 4.4 MB. Write it with a Kafka client.");
+                    summary.largestRecordLine(), "the record is larger than 4.4 MB. Write it with a Kafka client.");
         }
     }
 

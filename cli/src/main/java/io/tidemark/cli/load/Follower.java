@@ -138,7 +138,7 @@ final class Follower {
             pace.sleep(POLL);
         } catch (ApiOutage e) {
             hadOutage = true;
-            warnOnce(e.getMessage() + " The load goes on when the server answers.");
+            warnOnce(e.getMessage() + " The load will continue when the server responds.");
             pace.sleep(AFTER_OUTAGE);
         }
         return false;
@@ -242,7 +242,7 @@ final class Follower {
 
     /** A refusal would destroy the output, such as the error of a service that fails at its start. */
     private void useArrivalTimes() {
-        report.warn(path, "the lines have no time, so each is stored with its arrival time, as with --time now.");
+        report.warn(path, "the lines have no timestamps, so each is stored with its arrival time, as with --time now.");
         firstPass = firstPass.with(firstPass.options().withArrivalTimes());
         isSettled = true;
         salt = UUID.randomUUID().toString();
@@ -293,7 +293,7 @@ final class Follower {
             if (!isSettled) {
                 throw e;
             }
-            warnOnce(e.getMessage() + " The file has no good row.");
+            warnOnce(e.getMessage() + " The file has no valid rows.");
         }
     }
 
@@ -356,11 +356,10 @@ final class Follower {
             return isAtRest;
         } catch (InputException | Loader.UndecidedException e) {
             if (isAtRest && e instanceof InputException && !firstPass.options().leavesOutBadRows()) {
-                throw new CommandFailure(found.path() + ": " + e.getMessage()
-                        + " With --skip-bad, the load continues without what it cannot read.");
+                throw new CommandFailure(found.path() + ": " + e.getMessage() + " To skip what cannot be read and continue, pass --skip-bad.");
             }
             if (isAtRest) {
-                report.warn(found.path(), e.getMessage() + " This rotated file is left out.");
+                report.warn(found.path(), e.getMessage() + " This rotated file is skipped.");
             }
             return isAtRest;
         }

@@ -83,7 +83,7 @@ final class FutureTimes {
 
     void reportRest() {
         if (count > reportedCount) {
-            report.print("  records too far in the future, stored with their arrival time: " + count + ", the last is "
+            report.print("  records too far in the future, stored with their arrival time: " + count + ", most recently on "
                     + lastLocation);
             reportedCount = count;
             reportedAt = pace.now();

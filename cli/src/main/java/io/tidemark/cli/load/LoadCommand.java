@@ -34,10 +34,9 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark load}: checks all files, and then writes their records. */
 @Command(
         name = "load",
-        description = "write CSV, TSV, JSON or log files to a topic, with their own times",
+        description = "write CSV, TSV, JSON or log files to a topic, keeping their timestamps",
         footer = {
-            "It creates the topic if necessary. Run it again after a failure, or when a log has grown: it writes no"
-                    + " record twice.",
+            "The topic is created if necessary. Run the command again after a failure, or when a" + " log has grown. No record is written twice.",
             "",
             "  tidemark load packages docs/sample/debian-packages.log",
             "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin",
@@ -57,7 +56,7 @@ public final class LoadCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "a file, which may be packed with gzip, zstd or zip; or - for standard input")
+            description = "a file, which may be compressed with gzip, zstd or zip, or - for standard input")
     List<Path> files;
 
     @Mixin
@@ -84,28 +83,28 @@ public final class LoadCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep-partitions",
-            description = "write each record of an export of read to the partition that it had")
+            description = "write each record of an export from tidemark read to its original partition")
     boolean keepsPartitions;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "go on with new lines, also after a rotation, until Ctrl-C")
+            description = "keep loading new lines, also across log rotations, until Ctrl-C")
     boolean follow;
 
     @Option(
             names = "--again",
             description =
-                    "load a file although the topic has some of its records, or the registry has other schemas for its ids")
+                    "load a file even if the topic already has some of its records, or its schema" + " IDs refer to different schemas in this registry")
     boolean again;
 
     @Option(
             names = "--equal-rows",
             paramLabel = "new|loaded",
             description =
-                    "what the rows are with which a loaded file begins too, in another directory or with --time now")
+                    "whether leading rows that match a loaded file are new or already loaded." + " Applies with --time now, and to a file in another directory")
     Optional<EqualRows> equalRows = Optional.empty();
 
-    @Option(names = "--dry-run", description = "only check the files, and print what they contain")
+    @Option(names = "--dry-run", description = "only validate the files, and print a summary of each")
     boolean dryRun;
 
     @Mixin
@@ -129,7 +128,7 @@ public final class LoadCommand implements Callable<Integer> {
         if (follow && hasSnapshots()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--follow continues a file, so it cannot have --equal-rows new with --time now");
+                    "--follow cannot be combined with both --equal-rows new and --time now," + " because it continues a file");
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
@@ -216,7 +215,7 @@ public final class LoadCommand implements Callable<Integer> {
             throw e;
         } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(
-                    e.getMessage() + " The same command continues this load, and writes no record twice.");
+                    e.getMessage() + " Run the same command again to resume this load. No record is written twice.");
         }
     }
 
@@ -263,7 +262,7 @@ public final class LoadCommand implements Callable<Integer> {
             }
             firstPass
                     .report()
-                    .warn(file.path(), e.getMessage() + " If this log has just begun, a later load writes it.");
+                    .warn(file.path(), e.getMessage() + " If this log has just started, a later load will write it.");
             return Optional.empty();
         }
     }
@@ -370,8 +369,7 @@ public final class LoadCommand implements Callable<Integer> {
         requireFit(checked, partitions.orElse(Integer.MAX_VALUE));
         if (keepsPartitions && partitions.isEmpty()) {
             // An export does not show empty partitions, and their number decides where producers send a key.
-            throw new CommandFailure("The topic " + topicName
-                    + " is new, so --keep-partitions needs --partitions. Give as many as the exported topic had.");
+            throw new CommandFailure("The topic " + topicName + " is new, so --keep-partitions requires --partitions." + " Use the partition count of the exported topic.");
         }
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
@@ -381,8 +379,7 @@ public final class LoadCommand implements Callable<Integer> {
                 : api.hints().newTopic(topicName);
         Map<String, String> configs = TargetTopic.configsFor(summaries, follow, pace.now());
         if (api.createTopic(topicName, partitions, configs)) {
-            report.print("Created the topic " + topicName + ". It keeps records of any age."
-                    + (configs.containsKey(TargetTopic.FUTURE_LIMIT) ? " It accepts any time in the future." : ""));
+            report.print("Created the topic " + topicName + ". Its retention is forever." + (configs.containsKey(TargetTopic.FUTURE_LIMIT) ? " It accepts any timestamp in the future." : ""));
             if (!hint.isEmpty()) {
                 spec.commandLine().getErr().println("tidemark: the topic " + topicName + " is new." + hint);
             }

@@ -49,9 +49,7 @@ final class Loader {
         private static final long serialVersionUID = 1L;
 
         UndecidedException(CheckedFile file) {
-            super("This file may be the beginning of a longer one, whose load is not finished or whose records are"
-                    + " deleted. Load the longer file. With --again, the records of this one are added anyway."
-                    + adviceForExport(file));
+            super("This file may be the beginning of a longer one, whose load is unfinished or whose" + " records have been deleted. Load the longer file, or pass --again to write this" + " file's records anyway." + adviceForExport(file));
         }
     }
 
@@ -69,8 +67,7 @@ final class Loader {
         private static final long serialVersionUID = 1L;
 
         EqualRowsException(String problem, String newFile) {
-            super(problem + " Nothing was written of it. If it is " + newFile + ", give --equal-rows new. If it is"
-                    + " that file, perhaps with more rows, give --equal-rows loaded.");
+            super(problem + " Nothing was written from this file. If it is " + newFile + ", pass --equal-rows new. If it is the loaded file, possibly with more rows, pass" + " --equal-rows loaded.");
         }
     }
 
@@ -126,15 +123,11 @@ final class Loader {
                 && !isOlderCopy(file, comparison)
                 && !isPipeOfOtherHost(file)) {
             String cause = comparison.isNamesakeOfOlderRelease()
-                    ? " by an older release. That file had other content or options, or that release has misread its"
-                            + " times. In the last case, load it into a new topic."
-                    : " with other content or options.";
-            throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause
-                    + " Nothing was written. With --again, all its records are added, also those that are there."
-                    + adviceForExport(file)
-                    + (file.hashes().first().hasOwnTime()
+                    ? " by an older release. That file had different content or options, or that" + " release misread its timestamps. In the latter case, load it into a new topic."
+                    : " with different content or options.";
+            throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause + " Nothing was written. To write all its records, including those that are already in" + " the topic, pass --again." + adviceForExport(file) + (file.hashes().first().hasOwnTime()
                             ? ""
-                            : " If each file is a new snapshot, give --equal-rows new."));
+                            : " If each file is a new snapshot, pass --equal-rows new."));
         }
         requireKept(file, comparison.newRecords());
         return Optional.of(comparison);
@@ -177,17 +170,13 @@ final class Loader {
                         .orElse(0L)
                 - comparison.loaded().map(part -> part.to().records()).orElse(0L);
         if (repeated > 0) {
-            throw new CommandFailure("This file was last loaded as a snapshot, which cannot be continued: "
-                    + Report.count(repeated) + " would be written twice. Nothing was written of it. For"
-                    + " another snapshot, give --equal-rows new. To accept these rows, add --again once.");
+            throw new CommandFailure("This file was last loaded as a snapshot, which cannot be continued: " + Report.count(repeated) + " would be written twice. Nothing was written from this file." + " If it is a new snapshot, pass --equal-rows new. To accept the duplicates, add --again once.");
         }
     }
 
     private static String adviceForExport(CheckedFile file) {
         return file.summary().isExport()
-                ? " If the file is from read --cursor-file, its records are new: remove repeated lines with awk '!seen[$0]++',"
-                        + " and load it once with --again. Otherwise --again doubles the records that an earlier export had too,"
-                        + " so use a cursor file, as in docs/copy.md."
+                ? " If the file comes from read --cursor-file, its records are new: remove repeated" + " lines with awk '!seen[$0]++', and load it once with --again." + " Otherwise, --again duplicates the records that an earlier export also had." + " To avoid that, export with a cursor file, as described in docs/copy.md."
                 : "";
     }
 
@@ -204,7 +193,7 @@ final class Loader {
             try {
                 deleted.noteFor(file.asKnownTo(history), history).ifPresent(report::print);
             } catch (CommandFailure e) {
-                report.print("  Whether the topic still has the loaded records is unknown. " + e.getMessage());
+                report.print("  Could not check whether the topic still has the loaded records. " + e.getMessage());
             }
         }
         report.written(file, namesFile, topic.name(), written);
@@ -239,7 +228,7 @@ final class Loader {
         }
         if (equalRows.isEmpty()) {
             throw new EqualRowsException(
-                    "Its rows have no times, and begin like those of a loaded file.", "a new snapshot");
+                    "Its rows have no timestamps, and begin like those of a loaded file.", "a new snapshot");
         }
         return file.asSnapshot();
     }
@@ -270,7 +259,7 @@ final class Loader {
         }
         if (equalRows.isEmpty()) {
             throw new EqualRowsException(
-                    "It begins like a file that was loaded from another directory.", "another file");
+                    "It begins like a file that was loaded from another directory.", "a different file");
         }
         if (equalRows.get() == EqualRows.NEW) {
             return file.withSalt(origin.directory());
@@ -300,8 +289,8 @@ final class Loader {
         }
         if (!isSame && !equalRows.equals(Optional.of(EqualRows.LOADED))) {
             throw new EqualRowsException(
-                    "It begins like a loaded file whose offsets are not known, so new rows also need --again, once.",
-                    "from other offsets, as the next file of a cursor is");
+                    "It begins like a loaded file whose offsets are unknown, so loading its rows" + " as new also requires --again, once.",
+                    "from different offsets, like the next file of a cursor");
         }
         notes.write(LoadHistory.originNote(file));
         return file;
@@ -339,8 +328,7 @@ final class Loader {
             hasOldRecord = true;
             report.warn(
                     file.source().path(),
-                    "a line of " + Instant.ofEpochMilli(records.minTimestampMs()) + " is older than the retention of "
-                            + topic.name() + ". Such lines are stored, but can be deleted at once.");
+                    "a line with the timestamp " + Instant.ofEpochMilli(records.minTimestampMs()) + " is older than the retention of " + topic.name() + ". Such lines are stored, but may be deleted immediately.");
         }
     }
 
@@ -379,7 +367,7 @@ final class Loader {
                 }
             }
         }
-        throw new CommandFailure("Too many other loads write to " + topic.name() + " at the same time.");
+        throw new CommandFailure("Too many other loads are writing to " + topic.name() + " at the same time.");
     }
 
     /** Throws if the topic has one of the new records, unless another run has just begun and may have written it. */
@@ -393,9 +381,7 @@ final class Loader {
         notes.readNew();
         if (history.parts().size() == knownParts) {
             throw new DoubledException(
-                    "The topic " + topic.name() + ", or an earlier line, already has the record of line " + line.get()
-                            + ". Nothing new was written of this file. With --again, its records are added anyway."
-                            + adviceForExport(file));
+                    "The topic " + topic.name() + ", or an earlier line of the file, already has the record of line " + line.get() + ". Nothing new was written from this file. To write its records anyway, pass --again." + adviceForExport(file));
         }
         return true;
     }
@@ -558,9 +544,7 @@ final class Loader {
             hasMovedRecord = true;
             report.warn(
                     file.source().path(),
-                    "records change their partition, first on line " + record.line() + " from " + from + " to " + to
-                            + ". They can change their order, so a key can end on an old value. To avoid that, load into"
-                            + " a new topic with --keep-partitions.");
+                    "records are moving to different partitions, first on line " + record.line() + ", from partition " + from + " to " + to + ". This can reorder them, so that a key ends up with an old value." + " To avoid that, load into a new topic with --keep-partitions.");
         }
     }
 

@@ -47,14 +47,15 @@ record Report(PrintWriter out, PrintWriter err) {
                 + summary.format().name().toLowerCase(Locale.ROOT) + ", " + count(summary.records())
                 + " from " + Instant.ofEpochMilli(summary.minTimestampMs()) + " to "
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
-        print("  " + String.join("; ", summary.notes()));
+        summary.notes().forEach(note -> print("  " + note));
         badRows.forEach(line -> print("  " + line));
         if (summary.runsBackwards() && file.hashes().first().record().key().isPresent()) {
             warn(
                     file.source().path(),
-                    "the file runs backwards: its newest records come first. A topic keeps this order, so a consumer"
-                            + " or a later compaction takes the oldest value of a key for its last. Load the reversed file"
-                            + " with the same options into a new topic: " + reversingCommand(file.content()));
+                    "the file is in reverse order, with its newest records first. The topic keeps this order, so"
+                            + " consumers and compaction will treat the oldest value of each key as its latest."
+                            + " Load the reversed file with the same options into a new topic: "
+                            + reversingCommand(file.content()));
         }
     }
 
@@ -86,8 +87,7 @@ record Report(PrintWriter out, PrintWriter err) {
                 file,
                 "line " + line + ": "
                         + (growth == LastValue.Growth.OPEN_ROW
-                                ? "this row was loaded before its last field was complete. The whole row follows it."
-                                : "this record has grown since it was loaded. Its new text is a record of its own,"
-                                        + " with the same time."));
+                                ? "this row was loaded before its last field was complete, so it is" + " written again in full."
+                                : "this record has grown since it was loaded." + " The new text is stored as a separate record with the same timestamp."));
     }
 }

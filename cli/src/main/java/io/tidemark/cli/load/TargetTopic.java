@@ -34,8 +34,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         private static final long serialVersionUID = 1L;
 
         DeletedException(String name) {
-            super("The topic " + name + " was deleted during this load. A new topic with this name may have got some"
-                    + " of the records. Load into an empty topic.");
+            super("The topic " + name + " was deleted during this load. A new topic with the same name may have received some" + " of the records. Load into an empty topic.");
         }
     }
 
@@ -124,11 +123,11 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete" + keepAll + back);
         refuseIf(
                 "LogAppendTime".equals(configs.get("message.timestamp.type")),
-                "replace the times of the records",
+                "overwrite the timestamps of the records",
                 "message.timestamp.type=CreateTime");
         refuseIf(
                 retentionBytes >= 0 && file.bytes() / partitions > retentionBytes,
-                "delete records, because there are too many bytes",
+                "delete records, because they exceed its size limit",
                 "retention.bytes=-1");
         refuseIf(
                 ageMs > number("message.timestamp.before.max.ms"),

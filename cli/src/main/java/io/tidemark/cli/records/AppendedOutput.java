@@ -29,7 +29,7 @@ final class AppendedOutput {
 
     AppendedOutput(Output out) {
         this.out = out;
-        this.file = out.target().filter(any -> Files.isRegularFile(any.path()));
+        this.file = out.target().filter(target -> Files.isRegularFile(target.path()));
     }
 
     boolean isEmptyFile() {
@@ -113,8 +113,7 @@ final class AppendedOutput {
             }
             return cause;
         } catch (IOException e) {
-            return new CommandFailure(cause.getMessage() + "; the output file cannot be cut back either. Cut it to "
-                    + size + " bytes before the next run.");
+            return new CommandFailure(cause.getMessage() + "; the output file could not be truncated either. Truncate it to " + size + " bytes before the next run.");
         }
     }
 

@@ -29,21 +29,20 @@ final class ConditionOptions {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "only records with exactly this key: its text, or its JSON if it has a schema")
+            description = "only records with exactly this key, given as text, or as JSON if the key has a schema")
     Optional<String> key = Optional.empty();
 
     @Option(
             names = "--where",
             paramLabel = "CONDITION",
             converter = WhereConverter.class,
-            description = "only records whose fields meet this, such as city=Oslo, 'url=/api/*' or 'sum>100'."
-                    + " Join conditions with \"and\" and \"or\". A record must meet each --where")
+            description = "only records whose fields meet this condition, such as city=Oslo, 'url=/api/*' or" + " 'sum>100'. Combine conditions with \"and\" and \"or\"." + " If the option is repeated, a record must meet each one")
     List<Condition.AnyOf> where = new ArrayList<>();
 
     @Option(
             names = "--where-ignore-case",
             description =
-                    "= in --where takes capital and small letters as equal. It goes neither with != nor with key=")
+                    "make = in --where case-insensitive. Cannot be combined with != or key=")
     boolean ignoresCase;
 
     @Option(
@@ -57,7 +56,7 @@ final class ConditionOptions {
     @Option(
             names = "--decimal-mark",
             paramLabel = "point|comma",
-            description = "how the records write numbers in texts: point for 1,200.5, or comma for 1.200,5")
+            description = "the decimal separator of numbers in strings: point for 1,200.5, or comma for 1.200,5")
     Optional<Mark> decimalMark = Optional.empty();
 
     @Mixin
@@ -76,7 +75,7 @@ final class ConditionOptions {
                 return Condition.parse(text);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(
-                        e.getMessage() + (text.matches("[^=<>]*") ? ". --grep finds a text" : ""));
+                        e.getMessage() + (text.matches("[^=<>]*") ? ". To search for text, use --grep" : ""));
             }
         }
     }
@@ -90,7 +89,7 @@ final class ConditionOptions {
                 if (StrictJsonMapper.isJson(text, 0) && StrictJsonMapper.read(text) instanceof ArrayNode patterns) {
                     return new Filters(patterns);
                 }
-                throw new TypeConversionException("is not a list of patterns in JSON. The help has an example");
+                throw new TypeConversionException("is not a JSON array of patterns. See --help for an example");
             }
         }
     }
@@ -99,7 +98,7 @@ final class ConditionOptions {
     void check() {
         parse.check();
         if (ignoresCase && where.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--where-ignore-case needs --where. For --grep, use -i");
+            throw new ParameterException(spec.commandLine(), "--where-ignore-case requires --where. For --grep, use -i");
         }
         try {
             together().check(decimalMark.equals(Optional.of(Mark.COMMA)));

@@ -34,20 +34,19 @@ final class CursorFile implements AutoCloseable {
         try {
             this.path = Files.exists(typed) ? typed.toRealPath() : typed.toAbsolutePath();
             if (Files.exists(path) && !Files.isRegularFile(path)) {
-                throw new CommandFailure("--cursor-file needs an ordinary file, and " + typed + " is none.");
+                throw new CommandFailure("--cursor-file requires a regular file, but " + typed + " is not one.");
             }
             if (output.goesTo(path) || output.goesTo(sibling(".new")) || output.goesTo(sibling(".lock"))) {
-                throw new CommandFailure("The output goes into the cursor file " + typed + ". Name another file.");
+                throw new CommandFailure("The output is redirected to the cursor file " + typed + ". Use a different file.");
             }
             if (Files.exists(path) && Files.size(path) == 0 && output.size() > 0) {
-                throw new CommandFailure("The cursor file " + typed + " is empty, but the output file is not, so its"
-                        + " records could come twice. To start from the beginning, delete the cursor file.");
+                throw new CommandFailure("The cursor file " + typed + " is empty, but the output file is not, so its records could be duplicated." + " To start from the beginning, delete the cursor file.");
             }
             this.lock = FileChannel.open(sibling(".lock"), CREATE, WRITE);
             if (!tryLock()) {
                 lock.close();
                 throw new CommandFailure(
-                        "Another command is reading with the cursor file " + typed + ". Wait for its end.");
+                        "Another command is reading with the cursor file " + typed + ". Wait until it has finished.");
             }
         } catch (IOException e) {
             throw failure(e);
@@ -74,8 +73,7 @@ final class CursorFile implements AutoCloseable {
             }
             return Optional.of(parse().filter(json -> json.path(FORMAT).asInt() == 1)
                     .map(ObjectNode.class::cast)
-                    .orElseThrow(() -> new CommandFailure(typed + " is not a cursor file of \"tidemark read\", or it is"
-                            + " of a later release. Name another file for --cursor-file.")));
+                    .orElseThrow(() -> new CommandFailure(typed + " is not a cursor file of \"tidemark read\", or was written by a later" + " release. Use a different file for --cursor-file.")));
         } catch (IOException e) {
             throw failure(e);
         }
@@ -119,7 +117,7 @@ final class CursorFile implements AutoCloseable {
     private CommandFailure failure(IOException problem) {
         String reason = switch (problem) {
             case NoSuchFileException _ -> "its directory does not exist";
-            case AccessDeniedException _ -> "you need the right to write it and its directory";
+            case AccessDeniedException _ -> "you need write permission for the file and its directory";
             default -> String.valueOf(problem.getMessage());
         };
         return new CommandFailure("The cursor file " + typed + " cannot be used: " + reason + ".");

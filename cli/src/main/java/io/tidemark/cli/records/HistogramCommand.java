@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         name = "histogram",
         description = "show the number of records over time",
         footer = {
-            "A count such as 10-25 was too expensive for one request. --exact counts on.",
+            "A count such as 10-25 is a range, because an exact count would take more than one" + " request. Use --exact to get it.",
             "",
             "  tidemark histogram packages --from 2026-05-20 --to 2026-05-21 --buckets 24",
             "  tidemark histogram packages --by month --from 2026 --zone Europe/Berlin",
@@ -62,7 +62,7 @@ public final class HistogramCommand implements Runnable {
             names = "--by",
             paramLabel = "UNIT",
             converter = BucketWidth.Converter.class,
-            description = "one bar for each " + BucketWidth.DESCRIPTION + ", in --zone")
+            description = "one bar for each " + BucketWidth.DESCRIPTION + ", in the time zone of --zone")
     Optional<BucketWidth> by = Optional.empty();
 
     @Mixin
@@ -74,7 +74,7 @@ public final class HistogramCommand implements Runnable {
     @Option(names = "--newest", description = "show the newest bar first")
     boolean newest;
 
-    @Option(names = "--exact", description = "count to the end, however many requests it takes. A search always does")
+    @Option(names = "--exact", description = "count exactly, however many requests it takes. A search is always exact")
     boolean exact;
 
     @Mixin
@@ -95,7 +95,7 @@ public final class HistogramCommand implements Runnable {
     public void run() {
         if (by.isPresent() && spec.commandLine().getParseResult().hasMatchedOption("--buckets")) {
             throw new ParameterException(
-                    spec.commandLine(), "--by decides the number of bars, so it cannot have --buckets");
+                    spec.commandLine(), "--by cannot be combined with --buckets, because it determines the number of bars");
         }
         parallel.check();
         filter.check();
@@ -116,7 +116,7 @@ public final class HistogramCommand implements Runnable {
             printBars(rows, largest);
         }
         if (histogram.nextPageToken().isPresent() && Terminal.showsErrors()) {
-            spec.commandLine().getErr().println("Some counts are only bounds. --exact counts to the end.");
+            spec.commandLine().getErr().println("Some counts are only ranges. For exact counts, use --exact.");
         }
         UncomparedWarning uncompared = new UncomparedWarning(conditions);
         uncompared.add(histogram);

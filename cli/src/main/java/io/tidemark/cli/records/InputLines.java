@@ -40,7 +40,7 @@ final class InputLines {
             }
             line.write(next);
             if (line.size() > MAX_LINE_BYTES) {
-                throw new CommandFailure("line " + number + " has more than 4.4 MB. Write it with a Kafka client.");
+                throw new CommandFailure("line " + number + " is larger than 4.4 MB. Write it with a Kafka client.");
             }
         }
         return line.size() == 0 ? Optional.empty() : Optional.of(trimmed(Bytes.wrap(line.toByteArray())));

@@ -27,13 +27,12 @@ final class LineFormat {
     @Option(
             names = {"-K", "--key-separator"},
             paramLabel = "SEPARATOR",
-            description = "each line is a key, this text, and a value. \\t is a tab")
+            description = "split each line into key and value at this separator. \\t stands for a tab")
     Optional<String> separator = Optional.empty();
 
     @Option(
             names = {"-Z", "--tombstone"},
-            description = "write a record without a value: for --key, for each line with an empty value after"
-                    + " --key-separator, or else for the key on each line")
+            description = "write tombstones, which are records without a value: for --key, for each line with an" + " empty value after --key-separator, or otherwise for the key on each line")
     boolean tombstone;
 
     @Option(
@@ -42,20 +41,20 @@ final class LineFormat {
             description = "each value is JSON: encode it with the latest schema of this subject")
     Optional<String> subject = Optional.empty();
 
-    @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "the same for each key")
+    @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "each key is JSON: encode it with the latest schema of this subject")
     Optional<String> keySubject = Optional.empty();
 
     private record KeyAndValue(Optional<Bytes> key, Optional<Bytes> value) {}
 
     void validate(CommandLine command, boolean hasValue) {
         if (key.isPresent() && separator.isPresent()) {
-            throw new ParameterException(command, "give --key or --key-separator, not both");
+            throw new ParameterException(command, "pass either --key or --key-separator, not both");
         }
         if (keySubject.isPresent() && key.isEmpty() && separator.isEmpty() && !tombstone) {
-            throw new ParameterException(command, "--key-subject needs --key or --key-separator");
+            throw new ParameterException(command, "--key-subject requires --key or --key-separator");
         }
         if (tombstone && hasValue && separator.isEmpty()) {
-            throw new ParameterException(command, "a tombstone has no value. Name its key with --key");
+            throw new ParameterException(command, "a tombstone has no value. Specify its key with --key");
         }
     }
 
@@ -84,8 +83,7 @@ final class LineFormat {
         }
         String json = StrictUtf8Codec.decode(data.toByteArray())
                 .filter(text -> StrictJsonMapper.isJson(text, DEPTH_IN_REQUEST))
-                .orElseThrow(() -> new CommandFailure(what + " is not JSON, which the subject " + subject.get()
-                        + " needs. A text needs double quotes."));
+                .orElseThrow(() -> new CommandFailure(what + " is not JSON, which the subject " + subject.get() + " requires. A string must be in double quotes."));
         if (json.strip().equals("null")) {
             // The API would store no data. In a compacted topic, that deletes the key.
             throw new CommandFailure(what + " is null. For a record without a value, use --tombstone.");
@@ -101,7 +99,7 @@ final class LineFormat {
                         ? new KeyAndValue(key.map(Bytes::utf8).or(() -> unlessEmpty(line)), Optional.empty())
                         : new KeyAndValue(key.map(Bytes::utf8), Optional.of(line)));
         if (record.key().isEmpty() && record.value().isEmpty()) {
-            throw new CommandFailure(place + " has no key, which a tombstone needs.");
+            throw new CommandFailure(place + " has no key, which a tombstone requires.");
         }
         return record;
     }
@@ -110,7 +108,7 @@ final class LineFormat {
         Bytes mark = Bytes.utf8(typed.replace("\\t", "\t"));
         int position = line.indexOf(mark);
         if (position < 0) {
-            throw new CommandFailure(place + " does not have the separator \"" + typed + "\".");
+            throw new CommandFailure(place + " does not contain the separator \"" + typed + "\".");
         }
         Bytes value = line.part(position + mark.size(), Integer.MAX_VALUE);
         return new KeyAndValue(

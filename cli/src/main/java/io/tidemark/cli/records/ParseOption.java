@@ -28,7 +28,7 @@ final class ParseOption {
         try {
             var _ = LogFormats.of(formats);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--parse is wrong: " + e.getMessage());
+            throw new ParameterException(spec.commandLine(), "--parse is invalid: " + e.getMessage());
         }
     }
 

@@ -52,7 +52,7 @@ record Percentiles(List<BigDecimal> percents, List<String> fields) {
 
         private static TypeConversionException wrong(String text) {
             return new TypeConversionException(
-                    text + " needs numbers from 0 to 100, a colon and a field, such as 50,99.9:ms");
+                    text + " must be numbers from 0 to 100, a colon and a field, such as 50,99.9:ms");
         }
     }
 }

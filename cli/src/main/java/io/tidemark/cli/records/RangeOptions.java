@@ -19,8 +19,8 @@ import picocli.CommandLine.ParameterException;
 
 /** The options that select a time range. A command includes them as a mixin. */
 final class RangeOptions {
-    static final String FROM = "the first time, such as " + TypedTimes.EXAMPLES;
-    static final String TO = "the first time that is left out";
+    static final String FROM = "the start of the time range (inclusive), such as " + TypedTimes.EXAMPLES;
+    static final String TO = "the end of the time range (exclusive)";
 
     @Option(names = "--from", paramLabel = "TIME", description = FROM)
     Optional<String> from = Optional.empty();
@@ -38,7 +38,7 @@ final class RangeOptions {
     void useSpan(String typed, CommandSpec spec, ZoneOption times) {
         if (from.isPresent() || to.isPresent()) {
             throw new ParameterException(
-                    spec.commandLine(), "-o @TIME gives the times, so it cannot have --from or --to");
+                    spec.commandLine(), "-o @TIME cannot be combined with --from or --to, because it sets the time range itself");
         }
         boolean hasZone = spec.commandLine().getParseResult().hasMatchedOption("--zone");
         try {
@@ -64,8 +64,7 @@ final class RangeOptions {
         Optional<Instant> first = range.first();
         Optional<Instant> end = range.end();
         if (first.isPresent() && end.isPresent() && !first.get().isBefore(end.get())) {
-            throw new CommandFailure("The range from " + first.get() + " to " + end.get()
-                    + " is empty. --to is the first" + " time that is left out, so it must be after --from.");
+            throw new CommandFailure("The range from " + first.get() + " to " + end.get() + " is empty. --to is exclusive, so it must be after --from.");
         }
         return range;
     }

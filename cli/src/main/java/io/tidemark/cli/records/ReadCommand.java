@@ -36,7 +36,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The command {@code tidemark read}: prints the records between two times. */
 @Command(
         name = "read",
-        description = "print exactly the records between two times, or from an offset",
+        description = "print exactly the records in a time range, or from an offset",
         footer = {
             "  tidemark read packages --from 2026-05-20 --to 2026-05-21",
             "  tidemark read orders --from -1h --grep customer-41",
@@ -68,13 +68,12 @@ public final class ReadCommand implements Runnable {
             names = {"-o", "--offset"},
             paramLabel = "N",
             description =
-                    "begin at this offset of one partition; or in each at start, end, or -5 for five before the end."
-                            + " @TIME and @TIME:TIME stand for --from and --to")
+                    "start at this offset of a single partition." + " To start in each partition, use start, end, or -5 for five records before" + " the end. @TIME and @TIME:TIME are short for --from and --to")
     Optional<String> typedOffset = Optional.empty();
 
     @Option(
             names = {"-f", "--follow"},
-            description = "go on with new records, until Ctrl-C or --limit")
+            description = "keep printing new records, until Ctrl-C or --limit")
     boolean follow;
 
     @Mixin
@@ -86,25 +85,25 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-n", "--limit"},
             paramLabel = "N",
-            description = "at most this many records. With --newest or --from, the newest or first by timestamp")
+            description = "print at most this many records: with --newest the newest by timestamp, and with" + " --from the oldest")
     long limit = Long.MAX_VALUE;
 
     @Option(
             names = "--order",
             paramLabel = "time|partition",
-            description = "mix the partitions by time (default), or read one after the other, which is faster")
+            description = "merge the partitions by timestamp (default), or read one after the other, which is faster")
     String order = "time";
 
     @Option(
             names = "--newest",
             description =
-                    "with -n, the newest records by timestamp; without it, all, and those written last come first")
+                    "with -n, print the newest records by timestamp." + " Without -n, print all records, the most recently written first")
     boolean newest;
 
     @Option(
             names = "--cursor-file",
             paramLabel = "FILE",
-            description = "save the place in this file, so that the same command goes on there")
+            description = "save the read position in this file, so that the same command resumes from there")
     Optional<Path> cursorFile = Optional.empty();
 
     @Mixin
@@ -135,15 +134,15 @@ public final class ReadCommand implements Runnable {
         if (cursorFile.isPresent() && (typedOffset.isPresent() || isBackward() || range.source.uncommitted)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--cursor-file goes on with later committed records, so it cannot have --offset, --newest or --uncommitted");
+                    "--cursor-file cannot be combined with --offset, --newest or --uncommitted," + " because it resumes with the next committed records");
         }
         typedOffset.ifPresent(this::parseOffset);
         if (follow && range.hasEnd()) {
-            throw new ParameterException(spec.commandLine(), "--follow has no end, so it cannot have --to");
+            throw new ParameterException(spec.commandLine(), "--follow cannot be combined with --to");
         }
         if (newest && (follow || spec.commandLine().getParseResult().hasMatchedOption("--order"))) {
             throw new ParameterException(
-                    spec.commandLine(), "--newest reads backwards, so it cannot have --follow or --order");
+                    spec.commandLine(), "--newest cannot be combined with --follow or --order, because it reads backwards");
         }
         // The route of a partition has no conditions, and reads only forwards.
         boolean needsRange = isBackward() || !conditions.parameters().isEmpty();
@@ -152,7 +151,7 @@ public final class ReadCommand implements Runnable {
                         .isPresent()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--key, --where, --filters and --newest cannot begin at an offset. Give a time, or -o end --follow");
+                    "--key, --where, --filters and --newest cannot start at an offset." + " Use --from, or -o end --follow");
         }
         RecordPrinter printer = output.printer(spec, times, conditions.parse);
         if (cursorFile.isEmpty()) {
@@ -161,8 +160,7 @@ public final class ReadCommand implements Runnable {
             AppendedOutput appended = new AppendedOutput(Output.of(spec));
             if (appended.isPipe()) {
                 throw new CommandFailure(
-                        "--cursor-file cannot write into a pipe, because the next program could lose records that"
-                                + " count as printed. Append to a file with >>. In a container, do that inside: sh -c 'tidemark read … >> FILE'.");
+                        "--cursor-file cannot be used with a pipe, because the receiving program" + " could lose records that the cursor has already passed." + " Append to a file with >>. In a container, redirect inside the container:" + " sh -c 'tidemark read … >> FILE'.");
             }
             try (ReadPlace place = new ReadPlace(
                     cursorFile.get(),
@@ -217,16 +215,13 @@ public final class ReadCommand implements Runnable {
         if (place.isFinished()) {
             spec.commandLine()
                     .getErr()
-                    .println("tidemark: this read has ended at its --to, "
-                            + place.range().get("to") + ", and prints nothing more."
-                            + " To start again, delete " + place.name() + ", and use a new output file.");
+                    .println("tidemark: this read has already reached its --to, " + place.range().get("to") + ", so there is nothing more to print. To start again, delete " + place.name() + " and use a new output file.");
             return;
         }
         if (appended.endsInsideALine()) {
-            throw new CommandFailure("The output file ends inside a line, so nothing was written."
-                    + (place.isResumed()
-                            ? " Delete the incomplete record at its end, and run the command again. That record then comes again."
-                            : " Delete that line or end it, and run the command again."));
+            throw new CommandFailure("The output file ends in the middle of a line, so nothing was written." + (place.isResumed()
+                            ? " Delete the incomplete record at its end, and run the command again." + " That record will then be printed again."
+                            : " Delete or complete that line, and run the command again."));
         }
         if (place.hasPrinted() && !appended.isEmptyFile()) {
             printer.continueOutput();
@@ -241,7 +236,7 @@ public final class ReadCommand implements Runnable {
         } catch (ApiOutage e) {
             throw place.hasPrinted()
                     ? new CommandFailure(
-                            e.getMessage() + " The output is not complete. The same command goes on where it ended.")
+                            e.getMessage() + " The output is not complete. Run the same command again to resume.")
                     : e;
         }
     }
@@ -295,12 +290,11 @@ public final class ReadCommand implements Runnable {
 
     private Optional<String> whyEmpty(SearchHints hints) {
         if (offset.equals(Optional.of(END))) {
-            return Optional.of("No records follow the end. --follow waits for new ones.");
+            return Optional.of("There are no records after the end. Use --follow to wait for new ones.");
         }
         return conditions.parameters().isEmpty() && (!filter.isSearch() || offset.isPresent())
                 ? filter.advice()
-                        .or(() -> Optional.of("No records. \"tidemark histogram " + range.source.topic
-                                + "\" shows when there are some."))
+                        .or(() -> Optional.of("No records. Run \"tidemark histogram " + range.source.topic + "\" to see which times have records."))
                 : hints.whyEmpty();
     }
 
@@ -310,7 +304,7 @@ public final class ReadCommand implements Runnable {
         parameters.putAll(filter.parameters());
         List<PartitionTail> partitions = PartitionTail.of(api, api.patient(), range.source, parameters);
         if (first.isAbsolute() && partitions.size() > 1) {
-            throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
+            throw new CommandFailure("Each partition has its own offsets, so --offset requires a single --partition.");
         }
         partitions.forEach(partition -> partition.seek(first));
         heldBack.add(partitions);

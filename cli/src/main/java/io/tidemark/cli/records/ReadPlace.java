@@ -91,20 +91,16 @@ final class ReadPlace implements AutoCloseable {
     private void requireSame(JsonNode saved, Map<String, String> typed) {
         typed.forEach((name, value) -> {
             if (!saved.path(name).asText().equals(value)) {
-                throw new CommandFailure("The cursor file " + file.name() + " is for another " + name + ": "
-                        + (saved.path(name).asText().isEmpty()
+                throw new CommandFailure("The cursor file " + file.name() + " was created for another " + name + ": " + (saved.path(name).asText().isEmpty()
                                 ? "none"
-                                : saved.path(name).asText())
-                        + ". Repeat the first command, or name a new cursor file and a new output file.");
+                                : saved.path(name).asText()) + ". Repeat the original command, or use a new cursor file and a new output file.");
             }
         });
     }
 
     private void requireSameEnd(String saved, String present) {
         if (!saved.equals(present)) {
-            throw new CommandFailure("The read of " + file.name() + " has ended at its --to, " + saved
-                    + ", but --to now means " + present
-                    + ". For a nightly export, leave --to out, and name a new cursor file and a new output file.");
+            throw new CommandFailure("The read of " + file.name() + " has already reached its --to, " + saved + ", but --to now means " + present + ". For a nightly export, omit --to, and use a new cursor file and a new output file.");
         }
     }
 
@@ -219,7 +215,7 @@ final class ReadPlace implements AutoCloseable {
         try {
             if (!printing.tryLock(QUIET_STOP_SECONDS, TimeUnit.SECONDS)) {
                 err.println(
-                        "tidemark: waiting until the output takes a few more records. After kill -9, the next run repeats some.");
+                        "tidemark: waiting for the output to accept a few more records." + " After kill -9, the next run would repeat some records.");
                 printing.lock();
             }
             saveAndRelease();

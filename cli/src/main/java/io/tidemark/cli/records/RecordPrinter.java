@@ -93,7 +93,7 @@ final class RecordPrinter {
                 names = "--fields",
                 paramLabel = "FIELD",
                 split = ",",
-                description = "print these fields as columns, in place of key and value, such as key,city,user.id")
+                description = "print these fields as columns instead of the key and value, such as key,city,user.id")
         List<String> fields = new ArrayList<>();
 
         private List<String> names() {
@@ -121,7 +121,7 @@ final class RecordPrinter {
             if (names.contains("") || names.contains("*") || (!names.isEmpty() && format == Format.VALUE)) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--fields needs names such as city,user.id, and the format table, csv or jsonl");
+                        "--fields requires field names such as city,user.id, and the format table," + " csv or jsonl");
             }
             ZoneId zone = format == Format.TABLE || format == Format.CSV ? times.zone() : ZoneOffset.UTC;
             return new RecordPrinter(

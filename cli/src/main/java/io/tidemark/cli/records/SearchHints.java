@@ -98,8 +98,7 @@ final class SearchHints {
                             .or(() -> numberKey(key, sample)))
                     .or(() -> Optional.of(
                             newest.isRangeEmpty()
-                                    ? "The range has no records. \"tidemark histogram " + topic
-                                            + "\" shows when there are some."
+                                    ? "The range has no records. Run \"tidemark histogram " + topic + "\" to see which times have records."
                                     : otherwise))
                     .map(Terminal::safe);
         } catch (CommandFailure hintsNeverFailACommand) {
@@ -172,7 +171,7 @@ final class SearchHints {
         if (!part.equals("key") || !newest.sample().paths().contains("value.key")) {
             return Optional.empty();
         }
-        return Optional.of("key means the whole key of a record. For the field with that name, write value." + typed);
+        return Optional.of("key refers to the record's key. For a field named key, write value." + typed);
     }
 
     private Optional<String> otherField(Condition condition) {
@@ -271,9 +270,7 @@ final class SearchHints {
                 .filter(size -> List.of(Long.BYTES, Integer.BYTES, Short.BYTES).contains(size)
                         && number.bitLength() < size * Byte.SIZE)
                 .findFirst()
-                .map(size -> "Recent keys are no texts, but have " + size + " bytes. For the number " + typed
-                        + ", use --key base64:"
-                        + Base64.getEncoder()
+                .map(size -> "Recent keys are not strings, but binary values of " + size + " bytes. For the number " + typed + ", use --key base64:" + Base64.getEncoder()
                                 .encodeToString(Arrays.copyOfRange(asLong, Long.BYTES - size, Long.BYTES)));
     }
 }

@@ -15,10 +15,10 @@ final class SourceOptions {
             names = {"-p", "--partition"},
             paramLabel = "N",
             split = ",",
-            description = "only these partitions")
+            description = "read only these partitions")
     List<Integer> partitions = new ArrayList<>();
 
-    @Option(names = "--uncommitted", description = "also records of open and aborted transactions")
+    @Option(names = "--uncommitted", description = "include records of open and aborted transactions")
     boolean uncommitted;
 
     String path() {

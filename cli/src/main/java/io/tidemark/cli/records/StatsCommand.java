@@ -50,13 +50,13 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             names = "--by",
             paramLabel = "UNIT",
             converter = BucketWidth.Converter.class,
-            description = "a row for each " + BucketWidth.DESCRIPTION)
+            description = "one row for each " + BucketWidth.DESCRIPTION)
     Optional<BucketWidth> by = Optional.empty();
 
-    @Option(names = "--group-by", paramLabel = "FIELD", split = ",", description = "a row for each value")
+    @Option(names = "--group-by", paramLabel = "FIELD", split = ",", description = "one row for each value of this field")
     List<String> groupBy = new ArrayList<>();
 
-    @Option(names = "--count", description = "the number of records. It is the default")
+    @Option(names = "--count", description = "the number of records (the default)")
     boolean count;
 
     @Option(names = "--sum", paramLabel = "FIELD", split = ",", description = "the exact sum")
@@ -71,7 +71,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Option(names = "--max", paramLabel = "FIELD", split = ",", description = "the largest number")
     List<String> max = new ArrayList<>();
 
-    @Option(names = "--last", paramLabel = "FIELD", split = ",", description = "the value at the greatest timestamp")
+    @Option(names = "--last", paramLabel = "FIELD", split = ",", description = "the value in the record with the latest timestamp")
     List<String> last = new ArrayList<>();
 
     @Option(
@@ -91,20 +91,20 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             names = "--distinct",
             paramLabel = "FIELD",
             split = ",",
-            description = "the exact number of different values")
+            description = "the exact number of distinct values")
     List<String> distinct = new ArrayList<>();
 
     @Option(
             names = "--top",
             paramLabel = "N",
-            description = "the N rows with the largest first result, or smallest --min")
+            description = "only the N rows in which the first aggregate is largest, or smallest for --min")
     Optional<Integer> top = Optional.empty();
 
     @Option(
             names = "--max-groups",
             paramLabel = "N",
             description =
-                    "fail above N groups, or 10 times as many values for --percentile and --distinct (default 100000)")
+                    "fail if there are more than N groups, or 10 times as many values for" + " --percentile and --distinct (default 100000)")
     int maxGroups = 100_000;
 
     @Mixin
@@ -133,12 +133,12 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     public void run() {
         if (top.orElse(1) < 1 || maxGroups < 1 || format == RecordPrinter.Format.VALUE) {
             throw new ParameterException(
-                    spec.commandLine(), "--top and --max-groups must be 1 or more, and --format table, jsonl or csv");
+                    spec.commandLine(), "--top and --max-groups must be 1 or more, and --format must be table, jsonl or csv");
         }
         if (digits.isPresent() && (percentiles.isEmpty() || digits.get() < 1 || digits.get() > StatsQuery.MAX_DIGITS)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--digits rounds only the results of --percentile, to 1 to " + StatsQuery.MAX_DIGITS + " digits");
+                    "--digits requires --percentile, and must be from 1 to " + StatsQuery.MAX_DIGITS);
         }
         parallel.check();
         filter.check();
@@ -167,7 +167,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
                 .print(hasRecords);
         if (lostOffsets > 0) {
             throw new CommandFailure(
-                    "The results are incomplete. " + firstLoss + " Missing offsets in all: " + lostOffsets + ".");
+                    "The results are incomplete. " + firstLoss + " Missing offsets in total: " + lostOffsets + ".");
         }
         UncomparedWarning.requireParsed(stats.uncompared(), UncomparedWarning.INCOMPLETE);
     }

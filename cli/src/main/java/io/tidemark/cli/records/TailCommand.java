@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark tail}: prints the records that were written last to each partition. */
 @Command(
         name = "tail",
-        description = "print the records that were written last, mixed by time; -f follows",
+        description = "print the most recently written records, merged by timestamp; -f keeps printing new ones",
         footer = {"  tidemark tail orders -n 20 -f", "  tidemark tail app --grep error -i"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TailCommand implements Runnable {
@@ -32,12 +32,12 @@ public final class TailCommand implements Runnable {
     @Option(
             names = {"-n", "--lines"},
             paramLabel = "N",
-            description = "how many records (default 10)")
+            description = "the number of records (default 10)")
     int count = 10;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "go on with new records, until Ctrl-C")
+            description = "keep printing new records, until Ctrl-C")
     boolean follow;
 
     @Mixin

@@ -30,25 +30,24 @@ final class TextFilter {
     @Option(
             names = "--regex",
             paramLabel = "PATTERN",
-            description = "like --grep, with a regular expression in the syntax of RE2, such as 'error|fatal'")
+            description = "like --grep, but with a regular expression in RE2 syntax, such as 'error|fatal'")
     Optional<String> regex = Optional.empty();
 
     @Option(
             names = "--exclude",
             paramLabel = "TEXT",
-            description = "leave out the records in which --grep would find this text. You can repeat it")
+            description = "exclude the records in which --grep would find this text. Can be repeated")
     List<String> excluded = new ArrayList<>();
 
     @Option(
             names = "--grep-in",
             paramLabel = "PLACES",
-            description = "all (default): decoded keys and values, and headers. stored: the stored keys and values."
-                    + " auto: all for a record with a schema, else stored")
+            description = "where to search. all (default): decoded keys and values, and headers." + " stored: the keys and values as stored. auto: all for a record with a schema, otherwise stored")
     Optional<RecordSearch.Scope> scope = Optional.empty();
 
     @Option(
             names = {"-i", "--ignore-case"},
-            description = "--grep, --regex and --exclude take capital and small letters as equal")
+            description = "make --grep, --regex and --exclude case-insensitive")
     boolean ignoresCase;
 
     void check() {
@@ -58,7 +57,7 @@ final class TextFilter {
                 && !isSearch()
                 && Stream.of("--where", "--filters", "--key").anyMatch(given::hasMatchedOption)) {
             throw new ParameterException(
-                    spec.commandLine(), "-i needs --grep, --regex or --exclude. For --where, use --where-ignore-case");
+                    spec.commandLine(), "-i requires --grep, --regex or --exclude. For --where, use --where-ignore-case");
         }
     }
 
@@ -71,7 +70,7 @@ final class TextFilter {
         if (!excluded.isEmpty()) {
             return Optional.of("No records match.");
         }
-        return grep.or(() -> regex).map(_ -> "No records have this text." + (ignoresCase ? "" : " -i ignores case."));
+        return grep.or(() -> regex).map(_ -> "No records contain this text." + (ignoresCase ? "" : " Use -i to ignore case."));
     }
 
     /** Returns a hint for an empty result, if the text of {@code --grep} looks like a regular expression. */

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         name = "write",
         description = "write a value, or one record for each line of standard input",
         footer = {
-            "It creates the topic if necessary. For a file with its own times, use tidemark load.",
+            "The topic is created if necessary. For a file with its own timestamps, use tidemark load.",
             "",
             "  tidemark write orders '{\"item\":\"tea\"}' --key customer-41 --header source=web",
             "  tidemark write orders --subject orders-value < orders.jsonl",
@@ -76,7 +76,7 @@ public final class WriteCommand implements Callable<Integer> {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=TEXT",
-            description = "a header of each record; may be repeated")
+            description = "a header for each record. Can be repeated")
     List<String> headers = new ArrayList<>();
 
     @Option(
@@ -92,11 +92,10 @@ public final class WriteCommand implements Callable<Integer> {
             names = "--if-end",
             paramLabel = "OFFSET",
             description =
-                    "write all records or none, and only if their partition has no record at or after this offset."
-                            + " Otherwise the exit status is 3")
+                    "write the records atomically, and only if their partition has no record at or" + " after this offset. Otherwise, exit with status 3")
     Optional<Long> ifEnd = Optional.empty();
 
-    @Option(names = "--same-key", description = "with --if-end: only records with a key of this write count")
+    @Option(names = "--same-key", description = "with --if-end, only records with one of the keys being written count as a conflict")
     boolean sameKey;
 
     @Mixin
@@ -121,7 +120,7 @@ public final class WriteCommand implements Callable<Integer> {
     public Integer call() {
         format.validate(spec.commandLine(), !words.isEmpty());
         if (sameKey && ifEnd.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--same-key needs --if-end");
+            throw new ParameterException(spec.commandLine(), "--same-key requires --if-end");
         }
         if (ifEnd.orElse(0L) < 0) {
             throw new ParameterException(spec.commandLine(), "--if-end cannot be negative");
@@ -141,7 +140,7 @@ public final class WriteCommand implements Callable<Integer> {
         api = connection.connect().patientAfterContact();
         writer = new LineWriter(api, ApiCall.topicPath(topic), this::warn);
         if (format.tombstone) {
-            warn("a tombstone reaches one partition. \"tidemark erase\" finds all that have the key.");
+            warn("a tombstone is written to only one partition." + " \"tidemark erase\" finds all partitions that have the key.");
         }
         progress = new Progress(spec.commandLine().getErr());
         Thread onStop = new Thread(this::stop, "count");
@@ -209,8 +208,7 @@ public final class WriteCommand implements Callable<Integer> {
             if (spec.commandLine().getParseResult().originalArgs().contains(word)) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        word + " is read as an option, and the input is empty."
-                                + " Put -- before a VALUE that begins with -");
+                        word + " was interpreted as an option, and the input is empty." + " Put -- before a VALUE that begins with -");
             }
         }
     }
@@ -260,8 +258,7 @@ public final class WriteCommand implements Callable<Integer> {
         String json = record.toString();
         long size = waitingBytes + json.length();
         if (ifEnd.isPresent() && (number > HttpLimits.MAX_BATCH_ENTRIES || size > HttpLimits.MAX_CARRIED_BYTES)) {
-            throw new CommandFailure("With --if-end, all records are one request, which can have "
-                    + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
+            throw new CommandFailure("With --if-end, all records are sent in one request, which is limited to " + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
         }
         if (waiting.size() == MAX_REQUEST_RECORDS || size > MAX_REQUEST_BYTES) {
             send();
@@ -355,7 +352,7 @@ public final class WriteCommand implements Callable<Integer> {
     private RuntimeException explain(List<Failure> failures) {
         Failure cause = failures.get(0);
         if (cause.problem().mayHaveApplied()) {
-            String lead = "The first attempt got no clear answer, and a later one was refused: ";
+            String lead = "The outcome of the first attempt is unknown, and a retry was rejected: ";
             return new CommandFailure((cause.problem().status() / 100 == 4 ? lead : "")
                     + cause.problem().message());
         }
@@ -370,7 +367,7 @@ public final class WriteCommand implements Callable<Integer> {
             return cause.thrown().get();
         }
         String field = error.reason().isPresent() ? error.field().orElse("") + ": " : "";
-        return new CommandFailure(place(cause.line().number()) + " was refused: " + field + reason);
+        return new CommandFailure(place(cause.line().number()) + " was rejected: " + field + reason);
     }
 
     private void warn(String warning) {

@@ -54,7 +54,7 @@ class FieldsWithTimesTest {
         Loaded log = load("app", "starting~" + object + "~" + object);
 
         assertThat(log.times()).containsExactly(TIME, TIME);
-        assertThat(log.summary().notes()).contains("time in the field \"" + field + "\"");
+        assertThat(log.summary().notes()).contains("timestamp field: \"" + field + "\"");
     }
 
     @ParameterizedTest
@@ -99,7 +99,7 @@ class FieldsWithTimesTest {
             String lines = TEXT + "~" + object + end;
 
             assertThatThrownBy(() -> load("app.log", lines))
-                    .hasMessageContainingAll("may be a record", "--other-times join", "--other-times split");
+                    .hasMessageContainingAll("may be a separate record", "--other-times join", "--other-times split");
             for (String option : List.of("--other-times=split", "--time=" + field)) {
                 assertThat(load("app.log", lines, option).times())
                         .hasSize(end.isEmpty() ? 2 : 3)

@@ -152,33 +152,33 @@ class InputFileTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             a.csv   | t,v~2024-07-09 08:15 SGT,1                | such as --zone Asia/Singapore
-            a.csv   | t,v~2024-02-30,1                          | line 2: the time "2024-02-30" does not exist
+            a.csv   | t,v~2024-02-30,1                          | line 2: the timestamp "2024-02-30" does not exist
             a.csv   | t,v~1969-12-31,1                          | before 1970
-            a.csv   | t,v~2024-03-09,1~,2                       | line 3: the record has no time
+            a.csv   | t,v~2024-03-09,1~,2                       | line 3: the record has no timestamp
             a.csv   | t,v~3/9/2024 8:15,1                       | --time-format 'd/M/yyyy H:mm' or 'M/d/yyyy H:mm'
             a.csv   | t,v~3/19/2024,1~19/3/2024,2               | line 3
             a.csv   | t,v~24/03/09,1                            | --time-format
             a.csv   | t,v~2024-07-09 08:15 CEST,1               | --zone
-            a.csv   | a,b~2024-03-09,x~2024-03-09,2024-03-10    | line 3: both "a" and "b" look like a time
+            a.csv   | a,b~2024-03-09,x~2024-03-09,2024-03-10    | line 3: both "a" and "b" look like a timestamp
             a.csv   | phone,v~1709968502,1                      | --time
-            a.csv   | ts,v~1709968502,1~1709968502000,2         | line 3: the time "1709968502000" is in milliseconds
-            a.csv   | ts,v~20240309081502,1                     | not between 2001 and now
-            a.csv   | t,v~2024-03-09,1~45360.34,2               | count of days
+            a.csv   | ts,v~1709968502,1~1709968502000,2         | line 3: the timestamp "1709968502000" is in milliseconds
+            a.csv   | ts,v~20240309081502,1                     | not a Unix time between 2001 and now
+            a.csv   | t,v~2024-03-09,1~45360.34,2               | serial date number
             a.csv   | t,T~2024-03-09,1                          | the name "T" twice
             a.csv   | t,v~2024-03-09,1~2024-03-09,1,2           | line 3: the row has 3 fields
             a.csv   | t,v~2024-03-09,1~2024-03-09,"1~           | line 3: a quote is not closed
             a.csv   | 2024-03-09,1~2024-03-10,2                 | --columns
             a.csv   | t,v                                       | no records
             a.csv   | Orders of 2024-03-09~t,v                  | no records
-            a.csv   | t,v~14-Nov-2205:22:10,1                   | clear spelling
-            a       | Orders~id;t~1;06 May 24 17:49:32,120      | clear spelling
-            a.log   | a=Feb 3 - 03-27-38 b~since 2015-10-21     | would not be read
+            a.csv   | t,v~14-Nov-2205:22:10,1                   | in a recognized format
+            a       | Orders~id;t~1;06 May 24 17:49:32,120      | in a recognized format
+            a.log   | a=Feb 3 - 03-27-38 b~since 2015-10-21     | would be ignored
             a.log   | 2024-03-09 - 18h34m41 a~2015-10-21        | may be its time of day
-            a.csv   | (2024年3月9日T081502),1                     | line 1: the first row has a time
+            a.csv   | (2024年3月9日T081502),1                     | line 1: the first row has a timestamp
             a       | (2024年3月9日T081502) a~(2024年3月9日T081503) b, c | --format log
             a.jsonl | {"t":"2024-03-09"}~{"t":                  | line 2: this is not valid JSON
             a.json  | [{"t":"2024-03-09"},~{"t":"2024-03-09"}   | line 2: this is not valid JSON
-            a.json  | {"rows":[{"t":"2024-03-09"}]}             | If the records are in "rows", name it with --records
+            a.json  | {"rows":[{"t":"2024-03-09"}]}             | If the records are in "rows", specify that field with --records
             a.log   | starting~stopping                         | line 1: "starting" does not begin with a date and time
             a.log   | 2024-03-09 08:15:02 a~24/03/09 08:15 b    | line 2: "24/03/09 08:15 b" seems to begin with a date
             a.log   | 2024-03-09 8:15:2:7 a                     | --time-format
@@ -240,7 +240,7 @@ class InputFileTest {
                 .asString()
                 .startsWith("2024-03-09T00:00:00Z");
         assertThatThrownBy(() -> check(write("b.csv", "d,t\n2024-03-09,8:15\n2024-03-09,\n"), "--time=d,t"))
-                .hasMessageContaining("line 3: the record has no time");
+                .hasMessageContaining("line 3: the record has no timestamp");
     }
 
     @Test
@@ -256,10 +256,10 @@ class InputFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            dd/MM/yyyy | no field fits --time-format "dd/MM/yyyy"
+            dd/MM/yyyy | no field matches --time-format "dd/MM/yyyy"
             d/M/YYYY   | not YYYY
             D/M/yyyy   | not DD
-            %d/%m/%y   | a pattern of Java
+            %d/%m/%y   | a Java DateTimeFormatter pattern
             """)
     void timeFormatThatDoesNotFitIsNamedAsTheCause(String pattern, String message) throws IOException {
         Path file = write("a.csv", "t,v\n5/6/2024,1\n");
@@ -285,7 +285,7 @@ class InputFileTest {
                         "2024-03-09T08:15:02Z - [2024-03-09 08:15:02] failed\nCaused by: x\n\n  at 2020-01-01 y",
                         "2024-03-09T08:15:03Z - 10.0.0.1 - - [09/Mar/2024:08:15:03 +0000] \"GET /\"",
                         "2024-03-09T08:15:04Z - app 2024-03-09 08:15:04: since 2020-01-01");
-        assertThat(file.summary().notes()).contains("skipped header lines with #: 1", "in the zone UTC");
+        assertThat(file.summary().notes()).contains("skipped header lines with #: 1", "time zone: UTC");
     }
 
     @Test
@@ -351,7 +351,7 @@ class InputFileTest {
         Path file = write("a.log", "09.03.2024 08:15 AMT started");
 
         assertThatThrownBy(() -> check(file, "--time-format=d.M.y H:m z", "--zone=UTC"))
-                .hasMessageContaining("can mean several zones");
+                .hasMessageContaining("can mean several time zones");
     }
 
     @Test
@@ -373,7 +373,7 @@ class InputFileTest {
         InputFile file = check(write("a.log", "2024-03-09 a"));
         write("a.log", "2024-03-09 b");
 
-        assertThatThrownBy(() -> records(file)).hasMessageContaining("has changed");
+        assertThatThrownBy(() -> records(file)).hasMessageContaining("was truncated or overwritten");
     }
 
     @Test

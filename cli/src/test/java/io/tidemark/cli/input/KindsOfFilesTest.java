@@ -61,7 +61,7 @@ class KindsOfFilesTest {
             assertThatThrownBy(() -> load("a.csv.zip", Arrays.copyOf(zip, size)))
                     .hasMessageContaining("zip file is incomplete");
         }
-        assertThatThrownBy(() -> load("a.zip", zip("a.csv", "b.csv"))).hasMessageContaining("zip file with several");
+        assertThatThrownBy(() -> load("a.zip", zip("a.csv", "b.csv"))).hasMessageContaining("zip archive with several");
     }
 
     private static byte[] zip(String... names) throws IOException {
@@ -123,7 +123,7 @@ class KindsOfFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a.log, x, longer than 16 MiB", "a.csv, ',', million separators"})
+    @CsvSource({"a.log, x, longer than 16 MiB", "a.csv, ',', million delimiters"})
     @Exhaustive
     void smallFileThatUnpacksToAHugeRecordIsRefused(String name, String filling, String message) {
         byte[] packed = Zstd.compress(("t,v\n2024-03-09,1\n" + filling.repeat(17 << 20)).getBytes(UTF_8));
@@ -229,7 +229,7 @@ class KindsOfFilesTest {
     void rowOfUnitsIsRefusedWithTheOptionThatLeavesItOut() {
         String content = "time,depth\nUTC,m\n2024-03-09T10:00:00Z,1\n2024-03-09T11:00:00Z,2\n";
 
-        assertThatThrownBy(() -> load("a.csv", content)).hasMessageContaining("row of units, --skip-bad");
+        assertThatThrownBy(() -> load("a.csv", content)).hasMessageContaining("row of units, skip it with --skip-bad");
         assertThat(load("a.csv", content, "--skip-bad").values()).hasSize(2);
         assertThat(load("a.csv", content, "--skip-bad", "--time=time").values()).hasSize(2);
     }
@@ -237,7 +237,7 @@ class KindsOfFilesTest {
     @Test
     void fileWithOnlyBadRowsIsRefusedWithTheFirst() {
         assertThatThrownBy(() -> load("a.csv", "t,v\n2024-02-30,1\n", "--skip-bad"))
-                .hasMessageContaining("line 2: the time \"2024-02-30\" does not exist");
+                .hasMessageContaining("line 2: the timestamp \"2024-02-30\" does not exist");
     }
 
     @ParameterizedTest
@@ -277,7 +277,7 @@ class KindsOfFilesTest {
         String content = envelope.formatted(ITEMS);
 
         assertThatThrownBy(() -> load("a.json", content))
-                .hasMessageContaining("\"data.items\", name it with --records");
+                .hasMessageContaining("\"data.items\", specify that field with --records");
         assertThat(load("a.json", content, "--records=data.items").records()).hasSize(2);
     }
 

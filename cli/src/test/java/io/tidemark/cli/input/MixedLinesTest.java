@@ -148,8 +148,8 @@ class MixedLinesTest {
     @Test
     void entryWithoutTheNamedFieldGetsNoAdviceToNameIt() {
         assertThatThrownBy(() -> stored("a.log", "> node\n" + FIRST + "\n{\"level\":30}\n", "--time=time"))
-                .hasMessageContaining("has no time in the field \"time\"")
-                .hasMessageNotContaining("name it with --time");
+                .hasMessageContaining("has no timestamp in the field \"time\"")
+                .hasMessageNotContaining("specify it with --time");
     }
 
     @Test
@@ -159,10 +159,10 @@ class MixedLinesTest {
         Samples samples = new Samples(directory, ZoneOffset.UTC);
 
         assertThatThrownBy(() -> samples.load("a.log", winston, "--time=timestamp"))
-                .hasMessageContaining("give --time-regex")
-                .hasMessageNotContaining("name that with --time");
+                .hasMessageContaining("pass --time-regex")
+                .hasMessageNotContaining("specify that field with --time");
         assertThatThrownBy(() -> samples.load("a.log", pino))
-                .hasMessageEndingWith("To read the times, give the --date of the first line.")
+                .hasMessageEndingWith("To parse the timestamps, pass the --date of the first line.")
                 .hasMessageNotContainingAny("--time now", "--format");
     }
 

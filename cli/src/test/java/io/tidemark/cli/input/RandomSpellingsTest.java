@@ -149,7 +149,8 @@ class RandomSpellingsTest {
 
         assertSecondReadingIsReported(file, loaded);
         assertThat(loaded.summary().notes())
-                .contains("joined lines with a time in another place or spelling: 2, the first is line 2");
+                .contains("lines with a timestamp in a different position or format, joined to the previous record: 2"
+                        + " (first on line 2)");
     }
 
     private Loaded load(RandomFile file) {
@@ -187,7 +188,7 @@ class RandomSpellingsTest {
                 .dropWhile(line -> line.startsWith("#"))
                 .toList();
         List<Integer> joined = loaded.summary().notes().stream()
-                .filter(note -> note.matches("lines .*, joined to the .*"))
+                .filter(note -> note.matches("lines (before the first|without a) timestamp, joined to the .*"))
                 .map(note -> Integer.valueOf(note.replaceAll(".*: ", "")))
                 .toList();
         assertThat(loaded.times()).as("%s", file).isNotEmpty().isIn(file.otherReadings());

@@ -84,7 +84,7 @@ public record Samples(Path directory, ZoneId machineZone) {
     /** Returns the arguments that a message suggests for this option, such as --zone=Europe/Berlin. */
     static List<String> suggestions(String message, String option) {
         Matcher list = Pattern.compile(
-                        "(?:[Gg]ive|and|such as) " + option + " ((?:" + VALUE + ")(?: or (?:" + VALUE + "))*)")
+                        "(?:[Pp]ass|and|such as) " + option + " ((?:" + VALUE + ")(?: or (?:" + VALUE + "))*)")
                 .matcher(message);
         return !list.find()
                 ? List.of()

@@ -104,33 +104,33 @@ class TimesInContextTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '^', quoteCharacter = '`', textBlock = """
-            a.log ^ 2024-03-09 08:15:02 -12 started                  ^                            ^ "-12", which may be its zone
-            a.log ^ [2024-03-09 08:15:02 +3] a                       ^                            ^ "+3", which may be its zone
-            a.log ^ [2024-03-09 08:15:02] [UTC] a                    ^                            ^ "UTC", which may be its zone
-            a.log ^ 2024-03-09 08:15:02 | +03:00 | a                 ^                            ^ "+03:00", which may be its zone
-            a.log ^ PST 2024-03-09 08:15:02 a                        ^                            ^ "PST", which may be its zone
-            a.log ^ 2024-03-09 08:15:02 Pacific Standard Time a      ^                            ^ which may be its zone
-            a.log ^ 2024-03-09 08:15:02 QST a                        ^                            ^ "QST", which may be its zone
+            a.log ^ 2024-03-09 08:15:02 -12 started                  ^                            ^ "-12", which may be its time zone
+            a.log ^ [2024-03-09 08:15:02 +3] a                       ^                            ^ "+3", which may be its time zone
+            a.log ^ [2024-03-09 08:15:02] [UTC] a                    ^                            ^ "UTC", which may be its time zone
+            a.log ^ 2024-03-09 08:15:02 | +03:00 | a                 ^                            ^ "+03:00", which may be its time zone
+            a.log ^ PST 2024-03-09 08:15:02 a                        ^                            ^ "PST", which may be its time zone
+            a.log ^ 2024-03-09 08:15:02 Pacific Standard Time a      ^                            ^ which may be its time zone
+            a.log ^ 2024-03-09 08:15:02 QST a                        ^                            ^ "QST", which may be its time zone
             a.log ^ 2024-03-09 08:15:02 Europe/Atlantis a            ^                            ^ Europe/Atlantis
             a.log ^ 2024-03-09 08:15:02 EAT a                        ^ --skip-bad                 ^ such as --zone Africa/
             a.log ^ 2024-03-09 08:15:02,7,a~2024-03-09 08:15:03,120,b ^                           ^ line 2
             a.log ^ a 2024-03-09 08:15:02 PM                         ^ --time-regex=a (\\S+ \\S+) ^ followed by "PM"
             a.log ^ a 1709972102120                                  ^ --time-regex=(\\d{10})     ^ followed by "120"
-            a.log ^ 09.03.2024 08:15 IST a                           ^ --time-format=d.M.y H:m z  ^ several zones
+            a.log ^ 09.03.2024 08:15 IST a                           ^ --time-format=d.M.y H:m z  ^ several time zones
             a.log ^ 2024-03-09 08:15:02 a~08:15:03 b                 ^                            ^ line 2: "08:15:03 b" seems to have a time
             a.log ^ w | 2024-03-09 8:16:40Z a~17 bytes~w | 2024-03-09 9:3:17Z b ^                 ^ line 3
             a.log ^ w | 2024-03-09 8:16:40AM a~w | 2024-03-09 9:3:17AM b ^                        ^ line 2
             a.log ^ WARN 22/Apr/2023:8:5:19 a~WARN 22/Apr/2023:9:11:13 b ^                        ^ line 1
             a.log ^ Mar  9 08:15:02 a~Okt  9 08:15:03 b              ^ --year=2024                ^ line 2
-            a.log ^ Jan  5 08:15:02 a~Dec 20 08:15:03 b              ^ --year=2024                ^ its year is not clear
+            a.log ^ Jan  5 08:15:02 a~Dec 20 08:15:03 b              ^ --year=2024                ^ its year is ambiguous
             a.json ^ {"generated_at":"2024-03-09T09:00Z","rows":[["2024-03-09T08:15Z",1]]} ^      ^ "rows"
             a.log ^ x y 2024-03-09 08:15:02~x y 2024-03-09 08:15:03~2024-03-09 08:15:04 ^        ^ --time-regex
             a.log ^ level=info ts=2024-03-09T08:15:02Z~level=info ts=soon ^                       ^ line 2
             a.csv ^ t,tz~2024-03-09 11:15:02,+03:00                  ^                            ^ --time "t,tz"
             a.csv ^ t,half~2024-03-09 11:15:02,PM                    ^                            ^ --time "t,half"
             a.csv ^ day,hour~2024-03-09,8                            ^                            ^ --time "day,hour"
-            a.csv ^ Time (PST),v~2024-03-09 11:15:02,1               ^                            ^ has PST. Give the --zone
-            a.csv ^ t,v~2024-03-09 08:15:02,1~2024-03-09 08:15:02 XYZ,2 ^                         ^ "XYZ", which is no known zone
+            a.csv ^ Time (PST),v~2024-03-09 11:15:02,1               ^                            ^ contains PST. Specify the time zone with --zone
+            a.csv ^ t,v~2024-03-09 08:15:02,1~2024-03-09 08:15:02 XYZ,2 ^                         ^ "XYZ", which is not a known time zone
             a.csv ^ t,v~3/19/2024,1~19/3/2024,2                      ^ --skip-bad                 ^ line 3
             """)
     void textThatCouldChangeATimeIsADoubt(String name, String content, String option, String message) {
@@ -152,7 +152,7 @@ class TimesInContextTest {
     })
     void fieldThatNamesADurationIsNoTime(String name, String number) {
         assertThatThrownBy(() -> load("a.csv", name + ",v\n" + number + ",1\n"))
-                .hasMessageContaining("no field has a time");
+                .hasMessageContaining("no field has a timestamp");
         assertThat(load("a.csv", name + ",at\n" + number + ",2024-03-09T08:15:02Z\n")
                         .times())
                 .containsExactly(Instant.parse("2024-03-09T08:15:02Z"));
@@ -267,8 +267,9 @@ class TimesInContextTest {
         assertThat(log.values()).containsExactly("banner\n\n2024-03-09 08:15:02 a\nDate: 21 Oct 2015 07:28");
         assertThat(log.summary().notes())
                 .contains(
-                        "lines above the first time, joined to the first record: 1",
-                        "joined lines with a time in another place or spelling: 1, the first is line 5",
+                        "lines before the first timestamp, joined to the first record: 1",
+                        "lines with a timestamp in a different position or format, joined to the previous record: 1"
+                                + " (first on line 5)",
                         "skipped header lines with #: 1");
     }
 

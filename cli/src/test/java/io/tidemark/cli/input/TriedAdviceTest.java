@@ -42,7 +42,7 @@ class TriedAdviceTest {
             })
     void optionsThatWouldMisreadALogAreNotSuggested(String lines) {
         assertThat(refusal("a.log", lines))
-                .contains("format of the times is unknown", "--time-regex")
+                .contains("timestamp format is unknown", "--time-regex")
                 .doesNotContain("--time-regex '", "--date");
     }
 
@@ -56,15 +56,15 @@ class TriedAdviceTest {
             })
     void clockBesideWhatMayBeADateGetsTheOptionOnlyWithItsCondition(String lines) {
         assertThat(refusal("a.log", lines))
-                .contains("If the lines have no date, give --date.")
-                .doesNotContain("To read the times");
+                .contains("If the lines have no date, pass --date.")
+                .doesNotContain("To parse the timestamps");
     }
 
     @Test
     void clockBeforeAnAddressWithItsPortNeedsOnlyADate() {
         String line = "08:15:02.123456 IP 10.0.0.1.51234 > 10.0.0.2.443: Flags [S], seq 1";
 
-        assertThat(refusal("a.log", line)).contains("give the --date of the first line");
+        assertThat(refusal("a.log", line)).contains("pass the --date of the first line");
         assertThat(samples().load("a.log", line, "--date=2024-03-09").times())
                 .containsExactly(Instant.parse("2024-03-09T08:15:02.123Z"));
     }
@@ -80,7 +80,7 @@ class TriedAdviceTest {
     @Test
     void listOfFieldsMarksADuration() {
         assertThat(refusal("a.jsonl", "{\"elapsed_time_ns\":1500000000,\"v\":1}"))
-                .contains("\"elapsed_time_ns\" (a duration, not a time), \"v\".");
+                .contains("\"elapsed_time_ns\" (a duration, not a timestamp), \"v\".");
     }
 
     @Test

@@ -147,6 +147,6 @@ class TypedTimesTest {
 
     @Test
     void abbreviationOfAnotherZoneIsRefusedWithTheCause() {
-        assertThatThrownBy(() -> times.parse("2026-05-20 16:00 PDT")).hasMessageContaining("several zones");
+        assertThatThrownBy(() -> times.parse("2026-05-20 16:00 PDT")).hasMessageContaining("several time zones");
     }
 }

@@ -115,7 +115,7 @@ class BatchesInFlightIT {
             CommandResult result =
                     CommandResult.of("load", rig.topic(), rig.path("app.log").toString(), "--url", proxy.url());
 
-            assertThat(result.err()).contains("was deleted during this load").doesNotContain("continues");
+            assertThat(result.err()).contains("was deleted during this load").doesNotContain("resume");
         }
     }
 

@@ -242,7 +242,7 @@ class DifferentFilesIT {
 
         assertThat(rig.load("oslo/day.csv", "lisbon/day.csv").err())
                 .contains("lisbon", "--equal-rows")
-                .doesNotContain("The same command");
+                .doesNotContain("the same command");
         rig.load("oslo/day.csv", "lisbon/day.csv", NEW);
         appendIn("lisbon/day.csv", "2024-03-09 09:00,0\n");
         rig.load("lisbon/day.csv", "oslo/day.csv", NEW);

@@ -124,7 +124,7 @@ class GrowingLogIT {
         rig.load(LOG);
         rig.append(LOG, text(2, 2) + TIME + "li");
 
-        assertThat(rig.load(LOG).err()).contains("the last line has no end yet");
+        assertThat(rig.load(LOG).err()).contains("the last line has no line ending yet");
         assertThat(rig.load(LOG).out()).contains("Wrote 0 records");
         rig.append(LOG, "ne 3\n");
         rig.load(LOG);
@@ -182,7 +182,7 @@ class GrowingLogIT {
         String line = "2024-03-09T11:15:03+03:00 b";
         rig.append(LOG, "2024-03-09T11:15:02+03:00 a\n" + half);
 
-        assertThat(rig.load(LOG).err()).contains("the last line has no end yet");
+        assertThat(rig.load(LOG).err()).contains("the last line has no line ending yet");
         rig.append(LOG, line.substring(half.length()) + "\n");
         rig.load(LOG);
         assertThat(rig.values()).containsExactly("2024-03-09T11:15:02+03:00 a", line);
@@ -196,7 +196,7 @@ class GrowingLogIT {
         rig.pass(Duration.ofHours(1));
 
         try (OutputStream writer = Files.newOutputStream(rig.path(LOG), StandardOpenOption.APPEND)) {
-            assertThat(rig.load(LOG).err()).contains("the last line has no end yet");
+            assertThat(rig.load(LOG).err()).contains("the last line has no line ending yet");
             writer.write("ne 2".getBytes(UTF_8));
         }
         Files.setLastModifiedTime(rig.path(LOG), FileTime.fromMillis(0));
@@ -238,8 +238,8 @@ class GrowingLogIT {
 
         assertThat(rig.follow(pause -> false, LOG).err())
                 .contains("app.log.1.xz")
-                .endsWith("without what it cannot read.");
-        assertThat(rig.follow(pause -> false, LOG, "--skip-bad").err()).contains("app.log.1.xz", "is left out");
+                .endsWith("and continue, pass --skip-bad.");
+        assertThat(rig.follow(pause -> false, LOG, "--skip-bad").err()).contains("app.log.1.xz", "is skipped");
     }
 
     @Test
@@ -261,7 +261,7 @@ class GrowingLogIT {
         rig.append("a.csv", "t,a,b\n2024-03-09,1,2\n2024-03-10,3");
         rig.copy("a.csv", "cut.csv");
 
-        assertThat(rig.load("a.csv").err()).contains("left out", "line 3");
+        assertThat(rig.load("a.csv").err()).contains("is skipped", "line 3");
         rig.append("a.csv", ",4\n");
         assertThat(rig.load("a.csv").out()).contains("Wrote 1 record");
         assertThat(rig.values()).hasSize(2).last().asString().contains("\"b\":\"4\"");
@@ -276,7 +276,7 @@ class GrowingLogIT {
         rig.load("a.csv");
         rig.append("a.csv", "2\n");
 
-        assertThat(rig.load("a.csv").err()).contains("The whole row follows");
+        assertThat(rig.load("a.csv").err()).contains("written again in full");
         assertThat(rig.values())
                 .containsExactly("{\"t\":\"2024-03-09\",\"v\":\"1\"}", "{\"t\":\"2024-03-09\",\"v\":\"12\"}");
     }

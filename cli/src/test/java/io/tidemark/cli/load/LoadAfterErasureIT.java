@@ -85,7 +85,7 @@ final class LoadAfterErasureIT {
         CommandResult result = rig.load(FILE, KEY);
 
         assertThat(keys()).doesNotContain("u3").isEqualTo(before);
-        assertThat(result.err()).contains("has deleted records since this load began");
+        assertThat(result.err()).contains("deleted from the topic since this load began");
     }
 
     @Test

@@ -56,7 +56,7 @@ class LoadCommandIT {
         assertThat(first.out())
                 .contains(
                         "log, 5,000 records from 2025-06",
-                        "in the zone UTC",
+                        "time zone: UTC",
                         "Created",
                         "Wrote 5,000 records to packages.")
                 .doesNotContain("future");
@@ -199,7 +199,7 @@ class LoadCommandIT {
         CommandResult result = load("large", Files.writeString(directory.resolve("a.log"), line));
 
         assertThat(result.err()).isEmpty();
-        assertThat(result.out()).contains("It accepts any time in the future.");
+        assertThat(result.out()).contains("It accepts any timestamp in the future.");
         assertThat(values("large", 0)).containsExactly(line);
     }
 
@@ -282,7 +282,7 @@ class LoadCommandIT {
         CommandResult moved = load("moved", file, "--partitions=3");
 
         assertThat(moved.status()).isZero();
-        assertThat(moved.err()).containsOnlyOnce("change their partition").contains(KEEP);
+        assertThat(moved.err()).containsOnlyOnce("moving to different partitions").contains(KEEP);
         assertThat(load("moved", file, KEEP).err()).contains("began without --keep-partitions");
     }
 
@@ -297,8 +297,8 @@ class LoadCommandIT {
 
         assertThat(doubled.status()).isEqualTo(1);
         assertThat(doubled.err())
-                .contains("source, or an earlier line, already has the record of line", "--again")
-                .doesNotContain("continues");
+                .contains("source, or an earlier line of the file, already has the record of line", "--again")
+                .doesNotContain("resume");
         assertThat(load("source", saved, KEEP, "--again").out()).contains("Wrote 8 records");
         assertThat(load("source", saved, KEEP).err()).isEmpty();
     }
@@ -322,7 +322,7 @@ class LoadCommandIT {
     void partitionsThatCannotBeKeptAreRefusedBeforeAnyChange() throws IOException {
         Path file = export(9, 3);
 
-        assertThat(load("few", file, KEEP).err()).contains("needs --partitions");
+        assertThat(load("few", file, KEEP).err()).contains("requires --partitions");
         assertThat(load("few", file, KEEP, "--partitions=2").err()).contains("partition 2, but");
         assertThat(load("few", lines(2), KEEP, "--dry-run").err()).contains("line 1", "partition_id");
         assertThat(TargetTopic.find(api, "few")).isEmpty();

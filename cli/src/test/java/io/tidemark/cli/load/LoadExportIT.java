@@ -73,13 +73,13 @@ final class LoadExportIT {
 
         assertThat(target.load(FILE).err())
                 .contains(
-                        "line 1: the key names the schema 2, which this registry does not have",
+                        "line 1: the key refers to schema 2, which this registry does not have",
                         "--key-subject",
                         "--again");
         register(target, "names", "'string'");
         assertThat(target.load(FILE, "--skip-bad").err())
                 .contains(
-                        "line 1: the value names the schema 1, which is another schema here", " --subject", "--again");
+                        "line 1: the value refers to schema 1, which is a different schema in this registry", " --subject", "--again");
         assertThat(target.records()).isEmpty();
 
         register(target, "payments", PAYMENT);
@@ -101,7 +101,7 @@ final class LoadExportIT {
         export();
         CommandResult second = target.load(FILE);
 
-        assertThat(second.err()).contains("line 2: the value names the schema 1, which is another schema here");
+        assertThat(second.err()).contains("line 2: the value refers to schema 1, which is a different schema in this registry");
         assertThat(target.records()).hasSize(1);
         assertThat(target.load(FILE, "--again").out()).contains("Wrote 1 record");
     }
@@ -121,7 +121,7 @@ final class LoadExportIT {
             assertThat(result.err().lines())
                     .singleElement()
                     .asString()
-                    .contains("whether it means the same here is unknown");
+                    .contains("could not be compared with the schema in this registry");
         }
         assertThat(target.records()).isEmpty();
     }
@@ -158,7 +158,7 @@ final class LoadExportIT {
         write("{'key':{'subject':'ids','data':{'id':1}},'value':{'type':'BINARY','data':'AAAAAAEAAQ=='}}");
         export();
         assertThat(target.load(FILE, "--subject=ids").err())
-                .contains("line 1: --subject needs JSON", "could not decode");
+                .contains("line 1: --subject requires JSON", "could not be decoded");
         target.load(FILE, "--key-subject=ids");
         register(target, "ids", avro(id + ",{'name':'shop','type':'int','default':0}"));
 
@@ -173,13 +173,13 @@ final class LoadExportIT {
     void abortedRecordsAreLeftOutAndCounted() {
         writeAborted("refund");
         export();
-        assertThat(target.load(FILE).err()).contains("no records, except aborted ones, which are left out: 1");
+        assertThat(target.load(FILE).err()).contains("no records, except aborted ones, which are skipped: 1");
         writeTexts("tea");
         writeAborted("refund");
         writeTexts("rice");
         export();
 
-        assertThat(target.load(FILE).out()).contains("left out aborted records: 2", "Wrote 2 records");
+        assertThat(target.load(FILE).out()).contains("skipped aborted records: 2", "Wrote 2 records");
         assertThat(target.load(FILE).out()).contains("Wrote 0 records");
         assertThat(target.values()).containsExactly("tea", "rice");
     }
@@ -192,7 +192,7 @@ final class LoadExportIT {
         export();
         target.loadAsEarlierReleases(FILE);
         assertThat(target.load(FILE).out())
-                .contains("an earlier release has loaded as committed: 1", "Wrote 0 records");
+                .contains("an earlier release loaded as committed: 1", "Wrote 0 records");
 
         for (String next : List.of("salt", "milk", "jam")) {
             writeAborted("new");
@@ -214,7 +214,7 @@ final class LoadExportIT {
         CommandResult second = pipe(target.topic());
 
         assertThat(second.status()).isEqualTo(1);
-        assertThat(second.err()).contains("--again doubles", "docs/copy.md");
+        assertThat(second.err()).contains("--again duplicates", "docs/copy.md");
     }
 
     /**
@@ -297,7 +297,7 @@ final class LoadExportIT {
         assertThat(pipe(target.topic(), night).out()).contains("Wrote 0 records");
         assertThat(pipe(target.topic(), exported(1, 5, "tea") + exported(2, 5, "tea"))
                         .err())
-                .contains("--again doubles");
+                .contains("--again duplicates");
         assertThat(pipe(target.topic(), exported(2, 5, "tea")).out()).contains("Wrote 1 record");
     }
 
@@ -520,7 +520,7 @@ final class LoadExportIT {
                                     sink -> records.forEach(record -> sink.accept(record.line(), record)),
                                     0,
                                     summary.build(InputFormat.JSONL, List.of(), List.of())))
-                    .isEqualTo(Optional.of((long) line).filter(any -> any <= 8));
+                    .isEqualTo(Optional.of((long) line).filter(number -> number <= 8));
         }
     }
 

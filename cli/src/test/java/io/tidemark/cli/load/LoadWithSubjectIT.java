@@ -89,7 +89,7 @@ final class LoadWithSubjectIT {
 
         rig.append(FILE, line(2).replace("}", ",\"note\":\"a\"}"));
 
-        assertThat(rig.load(FILE, option).err()).contains("$.note", "began with that schema");
+        assertThat(rig.load(FILE, option).err()).contains("$.note", "used that schema");
         assertThat(rig.load(FILE, option, "--again").status()).isZero();
         assertThat(rig.records()).hasSize(5);
     }
@@ -147,7 +147,7 @@ final class LoadWithSubjectIT {
         assertThat(rig.load("orders.csv", option).err()).contains("There is no subject");
 
         registerAvro(FIELDS);
-        assertThat(rig.load("orders.csv", option).err()).contains("--subject needs JSON objects");
+        assertThat(rig.load("orders.csv", option).err()).contains("--subject requires JSON objects");
     }
 
     private int registerAvro(String fields) {

@@ -89,7 +89,7 @@ class MixedOutputIT {
 
         CommandResult result = followWhileAppending(odd, 1);
 
-        assertThat(result.err()).containsOnlyOnce("has no clear time").contains("The line is stored anyway.");
+        assertThat(result.err()).containsOnlyOnce("has no recognizable timestamp").contains("The line is stored anyway.");
         assertThat(rig.values()).isEqualTo(records);
     }
 
@@ -145,7 +145,7 @@ class MixedOutputIT {
         List<String> later = List.of("{\"rows\":3}", json(START_MS + 2));
 
         assertThat(followWhileAppending(later, 1).err())
-                .contains("no clear time")
+                .contains("no recognizable timestamp")
                 .endsWith("killed");
 
         records.addAll(later);

@@ -127,7 +127,7 @@ class RandomGrowingLogsIT {
         private static void requireSuccessOrKill(CommandResult result) {
             if (result.status() != 0) {
                 assertThat(result.err())
-                        .containsAnyOf("killed", "status 500", "has changed while it was loaded", "no such file");
+                        .containsAnyOf("killed", "status 500", "overwritten during the load", "no such file");
             }
         }
 

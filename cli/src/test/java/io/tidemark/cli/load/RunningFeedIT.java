@@ -134,7 +134,7 @@ class RunningFeedIT {
         CommandResult waiting = followWhile(file, () -> rig.append(file, "3/4/2024 08:00,b\n"));
         followWhile(file, () -> rig.append(file, "3/13/2024 08:00,c\n"));
 
-        assertThat(waiting.err()).contains("either number can be the month");
+        assertThat(waiting.err()).contains("the order of day and month is ambiguous");
         assertThat(times()).map(time -> time.substring(5, 10)).containsExactly("03-03", "03-04", "03-13");
     }
 
@@ -154,7 +154,7 @@ class RunningFeedIT {
 
         CommandResult result = followWhile(() -> rig.append(LOG, "2024-03-09 11:15:01 +03 b\n".repeat(2)));
 
-        assertThat(result.err()).contains("may be its zone", "is stored anyway").endsWith("killed");
+        assertThat(result.err()).contains("may be its time zone", "is stored anyway").endsWith("killed");
     }
 
     @Test
@@ -201,7 +201,7 @@ class RunningFeedIT {
                 LOG,
                 "--skip-bad");
 
-        assertThat(result.err()).contains("no good row", "skipped bad rows: 1").endsWith("killed");
+        assertThat(result.err()).contains("no valid rows", "skipped bad rows: 1").endsWith("killed");
         assertThat(times()).containsExactly(time(1), time(2), time(4));
     }
 
@@ -254,7 +254,7 @@ class RunningFeedIT {
                 LOG,
                 "--year=2023");
 
-        assertThat(result.err()).endsWith("load each part with its --year.");
+        assertThat(result.err()).endsWith("load each part with its own --year.");
     }
 
     private CommandResult followWhile(Runnable change) {

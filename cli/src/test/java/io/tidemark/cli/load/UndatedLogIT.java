@@ -43,7 +43,7 @@ class UndatedLogIT {
         rig.append(LOG, "Jan  1 00:01:00 b\n");
         rig.rename(LOG, "syslog.1");
         rig.append(LOG, "Jan  1 06:25:00 c\n");
-        assertThat(rig.load("syslog.1", LOG, laterOption).out()).contains("as earlier loads of this log show");
+        assertThat(rig.load("syslog.1", LOG, laterOption).out()).contains("based on earlier loads of this log");
         rig.append(LOG, "Feb 29 12:00:00 d\n");
 
         assertThat(rig.load("syslog.1", LOG, laterOption).err()).isEmpty();
@@ -95,7 +95,7 @@ class UndatedLogIT {
         rig.load(LOG, "--year=2023");
 
         assertThat(rig.load(LOG, "--year=2022").err()).contains("Nothing was written", "--again");
-        assertThat(rig.load(LOG, "--year=2024").out()).contains("is of 2023-03-09", "Wrote 0 records");
+        assertThat(rig.load(LOG, "--year=2024").out()).contains("first line: 2023-03-09", "Wrote 0 records");
         rig.load(LOG, "--year=2024", "--again");
         assertThat(times()).containsExactly("2023-03-09T08:15", "2024-03-09T08:15");
     }

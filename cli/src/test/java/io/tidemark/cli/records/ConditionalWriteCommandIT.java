@@ -60,8 +60,8 @@ class ConditionalWriteCommandIT {
                 .allMatch(result -> result.status() == 1)
                 .extracting(CommandResult::err)
                 .satisfiesExactly(
-                        error -> assertThat(error).contains("line 2 does not have the separator"),
-                        error -> assertThat(error).contains("can have 1000 records"),
+                        error -> assertThat(error).contains("line 2 does not contain the separator"),
+                        error -> assertThat(error).contains("is limited to 1000 records"),
                         error -> assertThat(error).contains("Nothing was stored", "max.message.bytes is 200"),
                         error -> assertThat(error).contains("no record to write"),
                         error -> assertThat(error).contains("each record needs a key"),

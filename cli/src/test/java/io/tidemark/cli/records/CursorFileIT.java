@@ -114,7 +114,7 @@ class CursorFileIT {
 
             assertThat(later.status()).isEqualTo(1);
             assertThat(later.out()).isEqualTo(first.out());
-            assertThat(later.err()).contains("--to now means", "leave --to out");
+            assertThat(later.err()).contains("--to now means", "omit --to");
         }
         assertThat(first.status()).isZero();
         assertThat(first.err()).isEmpty();
@@ -177,7 +177,7 @@ class CursorFileIT {
 
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.out()).isEqualTo(whole + "half");
-        assertThat(refused.err()).contains("ends inside a line", "Delete");
+        assertThat(refused.err()).contains("ends in the middle of a line", "Delete");
         assertThat(export.run(VALUES)).isEqualTo(new CommandResult(0, command("read", topic, VALUES), ""));
     }
 
@@ -223,7 +223,7 @@ class CursorFileIT {
 
         assertThat(refused.status()).isEqualTo(1);
         assertThat(refused.out()).isEmpty();
-        assertThat(refused.err()).contains("The output goes into the cursor file");
+        assertThat(refused.err()).contains("The output is redirected to the cursor file");
     }
 
     @Test
@@ -261,7 +261,7 @@ class CursorFileIT {
 
         assertThat(piped.status()).isEqualTo(1);
         assertThat(piped.out()).isEmpty();
-        assertThat(piped.err()).contains("cannot write into a pipe", "sh -c '", ">> FILE'");
+        assertThat(piped.err()).contains("cannot be used with a pipe", "sh -c '", ">> FILE'");
         assertThat(export.cursor()).doesNotExist();
     }
 

@@ -165,7 +165,7 @@ class FindCommandsIT {
             assertThat(bars("autumn --zone Europe/Berlin --from 2022-10-30T00:00Z --to 2022-10-30T02:00Z " + buckets))
                     .isEqualTo("2022-10-30 02:00:00+02:00 0, 2022-10-30 02:00:00+01:00 1");
         }
-        assertThat(result("histogram autumn --by hour --buckets 2").err()).contains("cannot have --buckets");
+        assertThat(result("histogram autumn --by hour --buckets 2").err()).contains("cannot be combined with --buckets");
     }
 
     private static String bars(String options) {
@@ -215,9 +215,9 @@ class FindCommandsIT {
         assertThat(result("histogram mixed --by hour").err()).isEmpty();
         System.setProperty("tidemark.terminal", "err");
         try {
-            assertThat(result("histogram mixed --by hour").err()).contains("only bounds. --exact");
+            assertThat(result("histogram mixed --by hour").err()).contains("only ranges. For exact counts, use --exact");
             CommandResult exact = result("histogram mixed --by hour --exact");
-            assertThat(exact.err()).doesNotContain("only bounds");
+            assertThat(exact.err()).doesNotContain("only ranges");
             assertThat(exact.out().lines()).hasSize(2).allMatch(bar -> bar.contains("\"at_least\":90,\"at_most\":90"));
         } finally {
             System.clearProperty("tidemark.terminal");
@@ -246,15 +246,15 @@ class FindCommandsIT {
         --where a=1_or_key=2            | key= cannot be in an alternative
         --where (a=1_or_b=2)_and_c=3    | no parentheses
         --fields a --format value       | the format table, csv or jsonl
-        --fields a,,b                   | --fields needs names
+        --fields a,,b                   | --fields requires field names
         --where items[0].sku=a          | has an index
-        --filters {}                    | is not a list of patterns in JSON
-        --newest --follow               | cannot have --follow
-        --newest --order partition      | cannot have --follow or --order
-        --key a -o 3                    | cannot begin at an offset
-        -o @soon                        | is not a clear time
-        -o @-1h --to now                | cannot have --from or --to
-        -o @-2h:-1h --follow            | --follow has no end
+        --filters {}                    | is not a JSON array of patterns
+        --newest --follow               | cannot be combined with --follow
+        --newest --order partition      | cannot be combined with --follow or --order
+        --key a -o 3                    | cannot start at an offset
+        -o @soon                        | is not a valid, unambiguous time
+        -o @-1h --to now                | cannot be combined with --from or --to
+        -o @-2h:-1h --follow            | --follow cannot be combined with --to
         -o x                            | is not an offset
         """)
     void wrongOptionsGetAHint(String options, String hint) {

@@ -375,10 +375,10 @@ class LargeReadsIT {
         events --from=-9999d --grep=1 --order=partition | 1 | another --order: time
         events --from=-9999d --grep=1 --partition=1     | 1 | another --partition
         events --from=-9999d --grep=1 --fields=n        | 1 | another --fields: none
-        events --from=-9999d --grep=1 --newest          | 2 | cannot have --offset, --newest or --uncommitted
-        events --from=-9999d --grep=1 --order=newest    | 2 | cannot have --offset, --newest or --uncommitted
-        events --from=-9999d --grep=1 --offset=start    | 2 | cannot have --offset, --newest or --uncommitted
-        events --from=-9999d --grep=1 --uncommitted     | 2 | cannot have --offset, --newest or --uncommitted
+        events --from=-9999d --grep=1 --newest          | 2 | cannot be combined with --offset, --newest or --uncommitted
+        events --from=-9999d --grep=1 --order=newest    | 2 | cannot be combined with --offset, --newest or --uncommitted
+        events --from=-9999d --grep=1 --offset=start    | 2 | cannot be combined with --offset, --newest or --uncommitted
+        events --from=-9999d --grep=1 --uncommitted     | 2 | cannot be combined with --offset, --newest or --uncommitted
         """)
     void cursorFileOfAnotherReadIsRefusedAndStaysAsItIs(String line, int status, String reason) throws IOException {
         resume("events", "--from=-9999d", "--grep=1", "--limit=2");

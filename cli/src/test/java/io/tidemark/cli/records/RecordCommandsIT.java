@@ -152,7 +152,7 @@ class RecordCommandsIT {
         CommandResult result = withInput(lines, "write", "small");
 
         assertThat(result.status()).isEqualTo(1);
-        assertThat(result.err()).contains("line 3 was refused", "max.message.bytes", "Lines written: 2.");
+        assertThat(result.err()).contains("line 3 was rejected", "max.message.bytes", "Lines written: 2.");
         assertThat(run("read", "small", "--format=value")).containsExactly("a", "b");
     }
 
@@ -334,7 +334,7 @@ class RecordCommandsIT {
     void lineWithoutTheSeparatorIsNamed() {
         CommandResult result = withInput("a\t1\nb\nc\t3\n".getBytes(UTF_8), "write", "split", "-K", "\\t");
 
-        assertThat(result.err()).contains("line 2 does not have the separator", "Lines written: 1.");
+        assertThat(result.err()).contains("line 2 does not contain the separator", "Lines written: 1.");
         assertThat(run("read", "split", "--format=value")).containsExactly("1");
         assertThat(result("write", "split", "value", "--key=a", "--tombstone").status())
                 .isEqualTo(2);

@@ -67,10 +67,10 @@ final class ReleasedCursorsIT {
         assertThat(export("after-a-page").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
         assertThat(finished.out()).isEqualTo(values(0, 600));
         assertThat(finished.status()).isEqualTo(1);
-        assertThat(finished.err()).contains("leave --to out");
+        assertThat(finished.err()).contains("omit --to");
         assertThat(withoutToken.status()).isZero();
         assertThat(withoutToken.out()).isEqualTo(values(0, 601));
-        assertThat(withoutToken.err()).contains("cannot show whether the topic was created again");
+        assertThat(withoutToken.err()).contains("cannot show whether the topic has been recreated");
         assertThat(export("first-page").run(VALUES)).isEqualTo(new CommandResult(0, values(0, 601), ""));
     }
 

@@ -115,7 +115,7 @@ class SearchCommandsIT {
         read rows --where=note>1 --from=2030-01-01                      | The field note is a string
         read rows --where=price>1 --from=2030-01-01                     | The range has no records.
         read rows --grep=Texas --from=2030-01-01                        | The range has no records.
-        read rows --grep=texas                                          | -i ignores case
+        read rows --grep=texas                                          | Use -i to ignore case
         read rows --filters=[{"value":{"b":[{"numeric":[">",0]}]}}]     | The field b is a string, such as "2"
         read rows --filters=[{"value":{"b":[1]}}]                       | The field b is a string, such as "2"
         read longs --key=42                                             | use --key base64:AAAAAAAAACo=
@@ -145,7 +145,7 @@ class SearchCommandsIT {
     @ValueSource(strings = {"read", "histogram"})
     void whereIgnoreCaseIsOfferedAndRefusesWhatItCannotDo(String command) {
         assertThat(run(command, "cases", "--where=borough=Croydon").err()).contains("--where-ignore-case finds it too");
-        assertThat(run(command, "cases", "--where-ignore-case").err()).contains("needs --where");
+        assertThat(run(command, "cases", "--where-ignore-case").err()).contains("requires --where");
         for (String where : List.of("borough!=Brent", "key=K0", "n=1 or n!=2")) {
             CommandResult result = run(command, "cases", "--where=" + where, "--where-ignore-case");
             assertThat(result.status()).isEqualTo(2);
@@ -299,7 +299,7 @@ class SearchCommandsIT {
                 assertThat(result.err())
                         .as(line)
                         .hasLineCount(1)
-                        .contains("3 offsets of partition 0", "--uncommitted", "may yet be aborted");
+                        .contains("3 offsets of partition 0", "--uncommitted", "may still be aborted");
             }
         }
         for (String line : List.of(
@@ -373,7 +373,7 @@ class SearchCommandsIT {
     @ParameterizedTest
     @ValueSource(strings = {"amount>5 and in or out=out", "city=Oslo and in or out=out"})
     void nameWithOrIsRefusedWithAdvice(String where) {
-        assertThat(run("read", "paid", "--where=" + where).err()).contains("needs double quotes");
+        assertThat(run("read", "paid", "--where=" + where).err()).contains("must be in double quotes");
     }
 
     @ParameterizedTest
@@ -465,7 +465,7 @@ class SearchCommandsIT {
 
         String warning = run("load", "backwards", file.toString(), "--key=id").err();
 
-        assertThat(warning).contains("states.csv: the file runs backwards");
+        assertThat(warning).contains("states.csv: the file is in reverse order");
         assertThat(valueAtNoon("backwards").out()).contains("paid");
         assertThat(valueAtNoon("backwards").err()).isEmpty();
 

@@ -112,7 +112,7 @@ class StatsCommandIT {
         readings --by 5M                        | 2 | months or minutes
         readings --percentile 99                | 2 | such as 50,99.9:ms
         readings --percentile 101:t             | 2 | from 0 to 100
-        readings --avg t --digits 3             | 2 | only the results of --percentile
+        readings --avg t --digits 3             | 2 | --digits requires --percentile
         readings --percentile 50:t,d --distinct t,d --max-groups 1 | 1 | Round percentiles with --digits 3
         readings --distinct t,d,key,value --max-groups 1 | 1 | distinct counts. Ask for fewer groups
         readings --percentile 50:d              | 0 | 2 of 6 records have no number in d.
@@ -295,7 +295,7 @@ class StatsCommandIT {
             CommandResult result = stats("trimmed --group-by=i", proxy.url());
 
             assertThat(result.out().lines()).hasSize(120 - 25);
-            assertThat(result.err()).contains("were deleted", "Missing offsets in all: 25.");
+            assertThat(result.err()).contains("were deleted", "Missing offsets in total: 25.");
             assertThat(result.status()).isOne();
         }
     }

@@ -68,7 +68,7 @@ final class WriteCommandIT {
             assertThat(result.status()).isEqualTo(1);
             assertThat(result.err())
                     .contains("note", "Lines 1 to 2 may be stored")
-                    .doesNotContain("line 2 was refused");
+                    .doesNotContain("line 2 was rejected");
         }
     }
 
@@ -169,7 +169,7 @@ final class WriteCommandIT {
         CommandResult result = write("", "dash", value, "--url=" + SERVER.url());
 
         assertThat(result.status()).isEqualTo(2);
-        assertThat(result.err()).contains(value + " is read as an option", "Put -- before");
+        assertThat(result.err()).contains(value + " was interpreted as an option", "Put -- before");
     }
 
     @Test
