@@ -291,7 +291,7 @@ class Erase(Job):
 
         self.assertIn("Wrote a tombstone to each of these partitions: [0, 1]", first)
         self.assertEqual(re.findall(r"dead letters from (\S+) too", first), ["accounts.billing.dead", "dlq.auditors"])
-        self.assertIn("have their tombstone already", second)
+        self.assertIn("already have a tombstone", second)
 
     def test_key_of_a_compacted_topic_gets_its_tombstone(self) -> None:
         create("profiles", policy="compact")

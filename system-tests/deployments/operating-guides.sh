@@ -153,7 +153,7 @@ expect_friday
 # The second restore goes to a later time, and switches with the commands that it prints.
 restore_from yesterday restored '23 hours ago'
 run_guide "1,/^## Restore a second/d; s/'2026-11-30 09:00'/$time/; s/ new=[^ ]*/ new=$first/" 'findings'
-grep -q 'A second switch also drops all records' "$directory/restore.out" || fail "the second restore does not warn"
+grep -q 'A second cutover also drops all records' "$directory/restore.out" || fail "the second restore does not warn"
 echo "module \"tidemark\" { table_name = \"$restored\" }" >"$stack/restore_override.tf"
 sed -n '/^next/,$s/^ *//p' "$directory/restore.out" | grep -E '^(tidemark adopt-bucket|terraform|aws) ' |
     sed "s|^tidemark|./&|; s|^terraform|& -chdir=$stack|; s/apply\$/& -auto-approve/" >"$directory/switch"

@@ -35,11 +35,9 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark adopt-bucket}: hands a bucket to a table, such as a restored one. */
 @Command(
         name = "adopt-bucket",
-        description = "switch to a restored table: retire the old one, and hand the bucket to this one",
+        description = "cut over to a restored DynamoDB table, and retire the old one",
         footer = {
-            "The old table then refuses all requests, and new records get offsets that it has not used. Maintenance deletes the"
-                    + " objects that only the old table uses, after 24 hours at the earliest. If the command stops, run it again."
-                    + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
+            "This transfers the bucket to the restored table." + " The old table then rejects all requests, and new records get offsets that it never" + " used. Maintenance deletes the objects that only the old table refers to after 24" + " hours at the earliest. If the command is interrupted, run it again." + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
             "",
             "Example:",
             "  tidemark adopt-bucket --table orders-log-restored --bucket orders-log-1234"
@@ -60,7 +58,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "also if the old table is unknown, or this one refers to none of the objects")
+            description = "proceed even if the old table is unknown, or if this table refers to none of the" + " bucket's objects")
     boolean force;
 
     @Override
@@ -68,7 +66,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         StorageBackend location = storage.location();
         if (location instanceof StorageBackend.Directory) {
             throw new ParameterException(
-                    spec.commandLine(), "give --table and --bucket; a data directory has no bucket");
+                    spec.commandLine(), "specify --table and --bucket; a data directory has no bucket");
         }
         LoggingSetup.formatLines();
         LoggingSetup.setLevel(LogLevel.ERROR);
@@ -121,7 +119,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
                 out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
                         + ", so it stays in service.");
             } else if (isOwnerUnknown) {
-                out.println("No table was retired, because the bucket did not name one.");
+                out.println("No table was retired, because the bucket does not record which table used it.");
             }
         }
     }
@@ -133,9 +131,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     private static CommandFailure unknownOwner() {
         return new CommandFailure(
-                "the bucket does not name the table that uses it, so that table cannot be retired, and"
-                        + " would keep acknowledging writes. If maintenance has never run there, run it once: it marks the"
-                        + " bucket. Otherwise stop all servers and functions that use the old table, and add --force.");
+                "the bucket does not record which table uses it, so that table cannot be retired," + " and would keep acknowledging writes. If maintenance has never run on the old" + " table, run it once to mark the bucket. Otherwise, stop all servers and functions" + " that use the old table, and add --force.");
     }
 
     /** Any other failure must stop the command, because the table may still take writes. */
@@ -159,9 +155,9 @@ final class AdoptBucketCommand implements Callable<Integer> {
             String table,
             Optional<ItemStore> old,
             Optional<String> erasureRisk) {
-        String question = "Switch to the table " + table + ", and drop what it lacks?";
+        String question = "Cut over to the table " + table + ", and drop all data that it does not contain?";
         String effect = old.flatMap(ItemStore::tableName)
-                .map(name -> "The table " + name + " will refuse all requests. ")
+                .map(name -> "The table " + name + " will reject all requests. ")
                 .orElse("");
         List<String> risks = new ArrayList<>();
         Optional<String> ownBucket = otherBucket(stores.items(), stores);
@@ -170,8 +166,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         if (ownBucket.isPresent() && hasOwnedThisBucket) {
             risks.add(table + " uses the bucket " + ownBucket.get() + ", and would lose it.");
         } else if (old.isPresent() && TableIdItem.readBucket(old.get()).isEmpty()) {
-            risks.add("This bucket may be only a copy of its bucket. That is unknown until maintenance of this release"
-                    + " has run there.");
+            risks.add("This bucket may be only a copy of that table's bucket." + " This cannot be verified until maintenance of this release has run on that table.");
         }
         erasureRisk.ifPresent(risks::add);
         if (risks.isEmpty()) {
@@ -189,13 +184,11 @@ final class AdoptBucketCommand implements Callable<Integer> {
     private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (log.lacksObjects()) {
             throw new CommandFailure(
-                    "the table " + text.table() + " refers to missing objects. Check the name of the bucket."
-                            + " If it is right, repair the table first:\n  " + repairCommand(log, stores, text, old));
+                    "the table " + text.table() + " refers to missing objects. Check the bucket name." + " If it is correct, repair the table first:\n  " + repairCommand(log, stores, text, old));
         }
         if (!force && log.ownership().hasOnlyUnknownObjects()) {
             throw new CommandFailure(
-                    "the table " + text.table() + " refers to no object of this bucket, so its maintenance would"
-                            + " delete them all. Check both names. To adopt anyway, add --force.");
+                    "the table " + text.table() + " does not refer to any object in this bucket, so its maintenance would delete" + " them all. Check both names. To adopt anyway, add --force.");
         }
     }
 
@@ -230,7 +223,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         } catch (RuntimeException e) {
             throw new CommandFailure(
                     e.getMessage()
-                            + "\nBoth tables may refuse all requests now. Run the command again, or roll back by running it for the old table.");
+                            + "\nBoth tables may now reject all requests." + " Run the command again, or roll back by running it for the old table.");
         }
     }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark audit}: checks the stored data and prints what is wrong. */
 @Command(
         name = "audit",
-        description = "check the stored data for errors, and change nothing",
+        description = "check the stored data for errors, without changing it",
         footer = "Exit status: 0 if no errors were found, 1 if errors were found, 2 if the check failed.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class AuditCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class AuditCommand implements Callable<Integer> {
 
     @Option(
             names = "--deep",
-            description = "read every byte of every batch; otherwise only check that its object exists")
+            description = "read every byte of every batch (default: only check that each batch's object exists)")
     boolean deep;
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "check only this topic; may be repeated")
@@ -58,7 +58,7 @@ final class AuditCommand implements Callable<Integer> {
             paramLabel = "N",
             converter = Days.class,
             description =
-                    "report orphan objects older than N days, or a time such as 36h, if no sweep has started in that time (default 2)")
+                    "report orphan objects older than N days, or than a duration such as 36h, if" + " no sweep has started within that time (default 2)")
     Optional<Duration> garbageAge = Optional.empty();
 
     /**

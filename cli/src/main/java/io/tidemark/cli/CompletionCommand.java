@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark completion}. */
 @Command(
         name = "completion",
-        description = "print a script that lets bash or zsh complete commands and options",
+        description = "print a completion script for bash or zsh",
         footer = {"To use it in this shell:", "", "  source <(tidemark completion)"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CompletionCommand implements Callable<Integer> {

@@ -33,20 +33,18 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark copy}: copies a whole log between directories and deployments. */
 @Command(
         name = "copy",
-        description = "copy a whole log into an unused one; can be stopped and run again",
+        description = "copy a whole log to an empty one; can be interrupted and resumed",
         footer = {
-            "The source must not change meanwhile. See docs/copy.md, which also shows how to copy one topic.",
+            "The source must not change during the copy. See docs/copy.md, which also shows how to" + " copy a single topic.",
             "",
             "  tidemark copy --data .tidemark --to-table orders-log --to-bucket orders-log-1234",
             "  tidemark copy --table orders-log-restored --bucket orders-log-1234 --to-data backup/",
             "",
-            "Exit status: 0 if the log is copied and its audit finds no error, otherwise 1."
+            "Exit status: 0 if the log was copied and the audit of the copy found no errors, otherwise 1."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CopyCommand implements Callable<Integer> {
-    private static final String ERASING = "An erasure is unfinished, so the directory could keep erased bytes."
-            + " Only a log that runs removes them, usually by %s, or later with a high delete.retention.ms."
-            + " A restored table and a stopped server's directory keep them.";
+    private static final String ERASING = "An erasure is still in progress, so the copy could contain erased data." + " Only the maintenance of a running log removes that data, usually by %s, or later if" + " delete.retention.ms is high. It remains in a restored table, and in the directory of a" + " stopped server.";
     private static final int BAR_WIDTH = 30;
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.-]+");
 
@@ -62,7 +60,7 @@ final class CopyCommand implements Callable<Integer> {
     @Mixin
     Confirmation confirmation;
 
-    @Option(names = "--deep", description = "let the audit at the end read every byte of the copy")
+    @Option(names = "--deep", description = "read every byte of the copy in the final audit")
     boolean deep;
 
     @Override
@@ -137,9 +135,10 @@ final class CopyCommand implements Callable<Integer> {
         if (!summary.nextCommands().isEmpty()) {
             out.println("""
 
-                Subscriptions and the functions of queues are paused, and tables are disabled. A server calls URLs, and a
-                deployment ARNs, so change a function first if necessary. A table begins again, with the records that the log
-                still has. When the source has stopped for good, run these with the target's --url:""");
+                Subscriptions and queue functions are paused, and Iceberg tables are disabled. A server invokes
+                URLs and a deployment invokes ARNs, so change the functions first if necessary. An Iceberg table
+                is rebuilt from the records that are still in the log. Once the source has stopped permanently,
+                run these commands with the target's --url:""");
             summary.nextCommands()
                     .forEach(command -> out.println(
                             (command.isPausedInSource() ? "  # paused in the source too: tidemark " : "  tidemark ")

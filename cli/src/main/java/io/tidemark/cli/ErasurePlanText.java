@@ -27,17 +27,15 @@ record ErasurePlanText(ErasurePlan plan) {
         }
         List<String> reasons = new ArrayList<>();
         if (plan.isReplacedLogUnknown()) {
-            reasons.add("The log that was in service last is gone, so its erasures are unknown.");
+            reasons.add("The log that was last in service no longer exists, so its erasures are unknown.");
         }
         if (plan.isBackupTooOld()) {
             reasons.add("The backup is older than " + ErasureRecord.RETENTION.toDays()
                     + " days, and erasures are recorded only for that long.");
         } else if (!plan.unrecorded().isEmpty()) {
-            reasons.add("These topics may have had erasures without a record since the backup: "
-                    + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", "))
-                    + ". Release 0.12.0 records none, and neither does an interrupted request.");
+            reasons.add("These topics may have had unrecorded erasures since the backup: " + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", ")) + ". Release 0.12.0 does not record erasures, and an interrupted request is not recorded either.");
         }
         return Optional.of(String.join(" ", reasons)
-                + " The restore brings the records of such erasures back, so you must erase those keys again.");
+                + " The restore brings back the records that those erasures removed, so you must" + " erase those keys again.");
     }
 }

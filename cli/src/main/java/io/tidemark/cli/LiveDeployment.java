@@ -89,8 +89,7 @@ final class LiveDeployment implements AutoCloseable {
                             .otherOwner()
                             .map(owner -> "The bucket belongs to " + owner + ", and nothing")
                             .orElse("Nothing")
-                    + " shows that this bucket has ever belonged to the table " + table() + ". Check both names."
-                    + " If they are right, see docs/reference/recovery.md#restore-manually.");
+                    + " shows that this bucket has ever belonged to the table " + table() + ". Check both names. If they are correct, see" + " docs/reference/recovery.md#restore-manually.");
         }
     }
 
@@ -98,9 +97,7 @@ final class LiveDeployment implements AutoCloseable {
     void requireNeverOwner(String newTable) {
         if (ownership.readAllMarks().stream().anyMatch(mark -> mark.tableName().equals(newTable))) {
             throw new CommandFailure(
-                    "The table " + newTable + " has adopted the bucket already, so this command leaves it"
-                            + " alone. To finish that switch, see docs/backup-and-restore.md#restore-on-aws. To restore this time"
-                            + " once more, give a time that differs by a second.");
+                    "The table " + newTable + " has already adopted the bucket, so this command does not change it." + " To finish that cutover, see docs/backup-and-restore.md#restore-on-aws." + " To restore to the same time again, specify a time that differs by one second.");
         }
     }
 
@@ -115,7 +112,7 @@ final class LiveDeployment implements AutoCloseable {
         if (owner.isEmpty()) {
             return MaintenancePause.until(items, environment.clock())
                     .orElseThrow(
-                            () -> new CommandFailure("The pause of maintenance has ended. Run the command again."));
+                            () -> new CommandFailure("The maintenance pause has expired. Run the command again."));
         }
         requireOwnBucket();
         try (ItemAndObjectStores other = ItemAndObjectStores.openTable(beside(owner.get()), environment)) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "local",
         aliases = "server",
-        description = "serve the web page, the HTTP API and Kafka clients",
+        description = "run a server with the web UI, the HTTP API and the Kafka API",
         footer = "When the server is ready, it prints one line with both addresses. Stop it with SIGTERM or Ctrl-C.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LocalCommand implements Callable<Integer> {
@@ -47,35 +47,34 @@ final class LocalCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             converter = Port.class,
-            description = "port for the web page and the HTTP API, 0 for a free one (default 8080)")
+            description = "port for the web UI and the HTTP API; 0 picks a free port (default 8080)")
     Optional<Integer> port = Optional.empty();
 
     @Option(
             names = "--kafka-port",
             paramLabel = "PORT",
             converter = Port.class,
-            description = "port for Kafka clients, 0 for a free one (default 9092, or a free one if that is taken)")
+            description = "port for the Kafka API; 0 picks a free port (default 9092, or a free port if that is in use)")
     Optional<Integer> kafkaPort = Optional.empty();
 
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "address on which both ports listen (default 127.0.0.1); 0.0.0.0 for all. An address"
-                    + " that other machines can reach needs --tls-cert or --no-logins")
+            description = "address that both ports listen on, or 0.0.0.0 for all addresses (default 127.0.0.1)." + " An address that other machines can reach requires --tls-cert or --no-logins")
     Optional<String> host = Optional.empty();
 
     @Option(
             names = "--allow-host",
             paramLabel = "NAME",
             description =
-                    "another name of this server in URLs, besides localhost and IP addresses. With --tls-cert, every name works")
+                    "an additional host name to accept in URLs, besides localhost and IP" + " addresses. With --tls-cert, every name is accepted")
     Set<String> allowedHosts = new HashSet<>();
 
     @Option(
             names = "--allow-origin",
             paramLabel = "URL",
             converter = Origin.class,
-            description = "web pages from this address can use the API, such as https://example.com")
+            description = "allow web pages from this origin to use the API, such as https://example.com")
     Set<String> allowedOrigins = new HashSet<>();
 
     @Option(names = StorageOptions.IN_MEMORY, description = "keep the data in memory; it is lost when the server stops")
@@ -91,17 +90,14 @@ final class LocalCommand implements Callable<Integer> {
             names = "--advertise",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "address at which Kafka clients, other servers and the server itself reach the Kafka port"
-                    + " (default: the address of --host, or 127.0.0.1 for 0.0.0.0). With --table, servers with this"
-                    + " option share the consumer groups; without it, they have no groups")
+            description = "address at which Kafka clients, other servers and this server itself reach the Kafka" + " API (default: the --host address, or 127.0.0.1 for 0.0.0.0)." + " With --table, servers that have this option share their consumer groups, and servers" + " without it have no consumer groups")
     Optional<InetSocketAddress> advertised = Optional.empty();
 
     @Option(
             names = "--bootstrap-address",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "a DNS name that always leads to running servers. Kafka clients learn it as one more broker,"
-                    + " so they find the servers when all addresses have changed. Needs --table and --advertise")
+            description = "a DNS name that always resolves to running servers." + " Kafka clients see it as an additional broker, so they can reconnect after all server" + " addresses have changed. Requires --table and --advertise")
     Optional<InetSocketAddress> bootstrapAddress = Optional.empty();
 
     @Mixin
@@ -112,8 +108,7 @@ final class LocalCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             converter = IntervalOrOff.class,
             description =
-                    "time between two maintenance runs, such as 30 or 5m, or off (default 30; off for a deployment"
-                            + " on AWS, which runs its own)")
+                    "interval between maintenance runs, such as 30 or 5m, or off (default 30; off" + " for a deployment on AWS, which runs its own maintenance)")
     Optional<Duration> maintenanceInterval = Optional.empty();
 
     @Option(
@@ -121,23 +116,21 @@ final class LocalCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = CommitInterval.class,
             description =
-                    "how long the records of Kafka producers are collected for one write, such as 250ms or 1s."
-                            + " Longer is cheaper and answers later; 0 writes at once (default 250ms with --table, otherwise 0)")
+                    "how long to collect records from Kafka producers before writing them, such as" + " 250ms or 1s. A longer interval costs less but adds latency; 0 writes" + " immediately (default 250ms with --table, otherwise 0)")
     Optional<Duration> commitInterval = Optional.empty();
 
     @Option(
             names = "--max-early-flushes",
             paramLabel = "N",
             description =
-                    "how many more writes Kafka clients may cause in a commit interval. 0 gives the lowest bill, and"
-                            + " slows the clients that wait for their answers (default: no limit)")
+                    "maximum number of additional writes that Kafka clients can trigger per commit" + " interval. 0 costs the least, but slows down clients that wait for each" + " response (default: no limit)")
     Optional<Integer> maxEarlyFlushes = Optional.empty();
 
     @Option(
             names = "--max-transaction-timeout",
             paramLabel = "SECONDS",
             converter = TransactionTimeout.class,
-            description = "longest timeout that a producer can request, such as 900 or 15m (default 900)")
+            description = "maximum transaction timeout that a producer can request, such as 900 or 15m (default 900)")
     Optional<Duration> maxTransactionTimeout = Optional.empty();
 
     @Mixin
@@ -145,24 +138,21 @@ final class LocalCommand implements Callable<Integer> {
 
     @Option(
             names = "--queue-lag-metric",
-            description = "also with --table, measure the lag of all queues each minute for /metrics. That costs about"
-                    + " $0.02 a month for each queue, and $0.01 for each of its partitions")
+            description = "measure the lag of all queues every minute for /metrics, even with --table." + " This costs about $0.02 a month per queue, plus $0.01 for each of its partitions")
     boolean paysForQueueLag;
 
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
             converter = Level.class,
-            description = "error, warn, info or debug; the log goes to standard error (default warn). All levels but"
-                    + " error log who has changed a topic, a user or a group. The levels info and debug also log each"
-                    + " HTTP request, without its query")
+            description = "error, warn, info or debug (default warn). The log goes to standard error." + " Every level except error includes the audit log of who changed a topic, a user or a" + " group. The info and debug levels also log each HTTP request, without its query string")
     Optional<LogLevel> logLevel = Optional.empty();
 
     @Option(
             names = "--log-format",
             paramLabel = "FORMAT",
             converter = Format.class,
-            description = "text, or json for one object on each line (default text)")
+            description = "text, or json for one object per line (default text)")
     LogFormat logFormat = LogFormat.TEXT;
 
     @Override
@@ -244,7 +234,7 @@ final class LocalCommand implements Callable<Integer> {
 
     /** Ends the process, so that its supervisor starts a new one. An orderly stop could hang on what is broken. */
     private static void exitBroken() {
-        LoggerFactory.getLogger(LocalServer.class).error("exiting: the Kafka port has not answered for a minute");
+        LoggerFactory.getLogger(LocalServer.class).error("exiting: the Kafka API has not responded for a minute");
         Runtime.getRuntime().halt(ExitCode.SOFTWARE);
     }
 

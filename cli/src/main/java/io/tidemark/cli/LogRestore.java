@@ -36,8 +36,8 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     void run(boolean givesUp, Confirmation confirmation) throws StartupException {
         try (ItemAndObjectStores restored = ItemAndObjectStores.open(live.beside(table), environment)) {
             if (!restored.objects().list("tables/", "", 1).isEmpty()) {
-                text.say("iceberg", "If you give up, delete the folder tables/NAME-NUMBER/ of each Iceberg table that");
-                text.say("", "was dropped since that time. If you switch, delete those of the tables created since.");
+                text.say("iceberg", "If you abandon the restore, delete the folder tables/NAME-NUMBER/ of each Iceberg table");
+                text.say("", "dropped since the restore time. If you cut over, delete those of the tables created since.");
                 text.say("", "Nothing else deletes them. See docs/reference/recovery.md#folders-that-you-must-delete.");
             }
             // A sound table gets no write that would raise its layout.
@@ -58,9 +58,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
             }
         }
         live.laterOwner()
-                .ifPresent(owner -> text.warn("the deployment uses the table " + owner
-                        + " now. A second switch also drops" + " all records that were written since the first one."
-                        + " That can be more than the list shows, which compares only the sizes of the two tables."));
+                .ifPresent(owner -> text.warn("the deployment now uses the table " + owner + ". A second cutover also drops all records that were written since the first one." + " That can be more than the list above shows, because it only compares the sizes" + " of the two tables."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 
@@ -80,8 +78,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         int withLosses = survey.plans().size() - lossless.size();
         if (withLosses > 0 && old.isEmpty()) {
             text.warn(
-                    "the table " + live.table() + " may still have these records. But a repair reads only from a table"
-                            + " that has owned the bucket ever since that time. See docs/backup-and-restore.md#restore-a-second-time.");
+                    "the table " + live.table() + " may still have these records. However, a repair can only read from a table" + " that has owned the bucket continuously since the restore time." + " See docs/backup-and-restore.md#restore-a-second-time.");
         }
         if (withLosses > 0 && givesUp) {
             confirmation.requireAlways(() -> RepairText.question(survey.plans()), "Nothing was given up.");
@@ -105,7 +102,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.out().flush();
         if (!report.findings().isEmpty()) {
             throw new CommandFailure(
-                    "not restored: the audit has findings in the table " + table + ". Do not switch to it.");
+                    "not restored: the audit found errors in the table " + table + ". Do not cut over to it.");
         }
     }
 
@@ -113,7 +110,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         Map<TopicId, Topic> currentTopics = new LinkedHashMap<>();
         current.topics().all().forEach(topic -> currentTopics.put(topic.id(), topic));
         boolean isFirst = live.laterOwner().isEmpty();
-        text.say("compared", "with the table " + live.tableInUse() + ". The switch drops what that table has gained:");
+        text.say("compared", "with the table " + live.tableInUse() + ". The cutover drops what was added to that table:");
         for (Topic topic : restored.topics().all()) {
             Optional<Topic> today = Optional.ofNullable(currentTopics.remove(topic.id()));
             if (today.isPresent()) {
@@ -156,25 +153,25 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     private void printNextSteps(Instant deadline) {
         String owner = live.tableInUse();
         text.say("next", "The deployment still uses " + owner + ". Finish these steps before " + deadline + ".");
-        text.say("", "1. Look at the restored log, on the web page of this server. Stop it afterwards.");
+        text.say("", "1. Inspect the restored log in the web UI of this server. Stop the server afterwards.");
         text.command(
                 text.tidemark("local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "0"));
-        text.say("", "2. Switch to the restored table. From then on, " + owner + " refuses all requests.");
-        text.say("", "   So the API is down until the apply of step 3 has finished.");
+        text.say("", "2. Cut over to the restored table. From then on, " + owner + " rejects all requests,");
+        text.say("", "   so the API is down until terraform apply has finished in step 3.");
         text.command(text.tidemark("adopt-bucket", table));
-        text.say("", "3. In the module's block, set table_name = \"" + table + "\". Then run this in the folder of");
+        text.say("", "3. In the module block, set table_name = \"" + table + "\". Then run these commands in your");
         text.say(
                 "",
-                "   your Terraform files, with your own name for module.tidemark. The plan must not replace a table.");
+                "   Terraform directory, with your own name for module.tidemark." + " The plan must not replace a table.");
         text.command("terraform state rm " + TABLE_IN_TERRAFORM);
         text.command(RestoreText.shell(List.of("terraform", "import", TABLE_IN_TERRAFORM, table)));
         text.command("terraform apply");
         text.say(
                 "",
-                "4. Start your servers with the new table, and go through docs/backup-and-restore.md#after-the-cutover.");
+                "4. Start your servers with the new table, and follow" + " docs/backup-and-restore.md#after-the-cutover.");
         text.say("", "   " + RestoreText.PRODUCERS);
-        text.say("", "   If you use the policy of docs/reference/recovery.md#permissions, give it the new table.");
-        text.say("", "5. When you no longer need the old table, delete it. It has values that no erasure reaches.");
+        text.say("", "   If you use the IAM policy in docs/reference/recovery.md#permissions, add the new table to it.");
+        text.say("", "5. Delete the old table when you no longer need it. Erasures do not remove values from it.");
         text.command(text.aws("update-table", owner, "--no-deletion-protection-enabled"));
         text.command(text.aws("delete-table", owner));
     }

@@ -42,14 +42,12 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "tidemark",
         customSynopsis = "tidemark COMMAND [OPTION...]",
-        description = "a durable, ordered log with Kafka's semantics",
+        description = "a serverless event log with Apache Kafka's semantics",
         versionProvider = Version.class,
         footer = {
-            "\"tidemark COMMAND --help\" lists the options of a command.",
+            "Run \"tidemark COMMAND --help\" to see a command's options.",
             "",
-            "It needs Java 25 or later: the one in JAVA_HOME, or else the first on the PATH. In a clone of the"
-                    + " repository, this must be a JDK. TIDEMARK_JAVA_OPTIONS can contain options for Java, such as"
-                    + " -Xmx4g for more memory."
+            "Tidemark requires Java 25 or later. It uses the Java in JAVA_HOME, or else the first" + " one on the PATH. In a clone of the repository, this must be a JDK." + " To pass options to Java, such as -Xmx4g for more memory, set TIDEMARK_JAVA_OPTIONS."
         })
 public final class Main {
     private static final int HELP_WIDTH = 100;
@@ -58,10 +56,10 @@ public final class Main {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "print this and exit")
+            description = "show this help and exit")
     boolean help;
 
-    @Option(names = "--version", versionHelp = true, description = "print the version and the newest layout, and exit")
+    @Option(names = "--version", versionHelp = true, description = "show the version and the newest storage layout, and exit")
     boolean version;
 
     private Main() {}
@@ -122,7 +120,7 @@ public final class Main {
         layOutHelp(parser);
         // The word after an option is its value, whatever it looks like. A repeated value is no error.
         return parser.registerConverter(
-                        ZoneId.class, converter(ZoneNames::find, "a zone such as UTC, Europe/Berlin or +02:00"))
+                        ZoneId.class, converter(ZoneNames::find, "a time zone such as UTC, Europe/Berlin or +02:00"))
                 .registerConverter(
                         Charset.class, converter(Charset::forName, "an encoding such as windows-1252 or UTF-16LE"))
                 .setExpandAtFiles(false)
@@ -189,7 +187,7 @@ public final class Main {
         }
         for (CommandLine command : parsed.asCommandLineList()) {
             if (command.isUsageHelpRequested()) {
-                throw new ParameterException(command, "give -h by itself, or put -- before a value that begins with -");
+                throw new ParameterException(command, "use -h by itself, or put -- before a value that begins with -");
             }
             for (ArgSpec option : command.getParseResult().matchedOptions()) {
                 // Only a separator can be a space or a tab.

@@ -26,11 +26,9 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark migrate}: brings the stored data of an earlier release to the newest layout. */
 @Command(
         name = "migrate",
-        description = "convert the stored data of an earlier release; can be stopped and run again",
+        description = "convert the stored data of an earlier release; can be interrupted and resumed",
         footer = {
-            "Only layout 1 needs this command: first stop all functions and servers of the earlier release. Each"
-                    + " process raises layout 2, 3 or 4 before its first write. --dry-run shows the layout. See"
-                    + " docs/upgrading.md.",
+            "Only layout 1 requires this command. Stop all functions and servers of the earlier" + " release before you run it. Layouts 2, 3 and 4 are upgraded automatically, before a" + " process first writes. --dry-run shows the current layout. See docs/upgrading.md.",
             "",
             "Exit status: 0 if the data is converted, 1 if it is not."
         })
@@ -44,7 +42,7 @@ final class MigrateCommand implements Callable<Integer> {
     @Mixin
     StorageOptions storage;
 
-    @Option(names = "--dry-run", description = "say what would be converted, and change nothing")
+    @Option(names = "--dry-run", description = "show what would be converted, without changing anything")
     boolean dryRun;
 
     @Override

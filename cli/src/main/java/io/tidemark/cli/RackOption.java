@@ -27,8 +27,7 @@ final class RackOption {
             paramLabel = "ZONE",
             defaultValue = "${env:TIDEMARK_RACK:-none}",
             converter = Name.class,
-            description = "the zone of this server, such as eu-central-1a; ecs for the zone of its task on ECS. A"
-                    + " consumer with this client.rack gets partitions of this zone (default: TIDEMARK_RACK, or none)")
+            description = "this server's availability zone, such as eu-central-1a, or ecs to read it from the" + " ECS task metadata. A consumer with this client.rack is assigned partitions in this" + " zone (default: TIDEMARK_RACK, or none)")
     String rack = "none";
 
     ServerOptions applyTo(ServerOptions options, Map<String, String> variables) {
@@ -55,7 +54,7 @@ final class RackOption {
                         new JsonMapper().readTree(body).path("AvailabilityZone").asText("");
                 return NAME.matcher(zone).matches()
                         ? Optional.of(zone)
-                        : withoutRack("the task's metadata has no zone");
+                        : withoutRack("the task metadata has no availability zone");
             }
         } catch (IOException | IllegalArgumentException e) {
             return withoutRack(e.toString());
@@ -64,7 +63,7 @@ final class RackOption {
 
     private static Optional<String> withoutRack(String reason) {
         LoggerFactory.getLogger(LocalServer.class)
-                .warn("cannot read the zone from ECS, so this server has no rack, reason={}", reason);
+                .warn("cannot read the availability zone from ECS, so this server has no rack, reason={}", reason);
         return Optional.empty();
     }
 

@@ -39,8 +39,7 @@ import picocli.CommandLine.Spec;
         name = "repair",
         description = "make partitions with missing or damaged records readable again",
         footer = {
-            "Reads the whole log, shows what it would do, and asks. It can be stopped and run again. After a restore, run it"
-                    + " before adopt-bucket, and before any producer writes. See docs/reference/recovery.md.",
+            "Reads the whole log, shows what it would do, and asks for confirmation." + " It can be interrupted and run again. After a restore, run it before adopt-bucket," + " and before any producer writes. See docs/reference/recovery.md.",
             "",
             "Examples:",
             "  tidemark repair --table restored --bucket orders-1234 --from-table orders",
@@ -65,13 +64,13 @@ final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--from-table",
             paramLabel = "TABLE",
-            description = "read missing records from this table, which --table was restored from")
+            description = "recover missing records from this table, which is the one that --table was restored from")
     Optional<String> fromTable = Optional.empty();
 
-    @Option(names = "--give-up", description = "accept the loss of the records that cannot be read anywhere")
+    @Option(names = "--give-up", description = "accept the loss of records that cannot be recovered")
     boolean givesUp;
 
-    @Option(names = "--force", description = "also if nothing shows that the bucket has belonged to the table")
+    @Option(names = "--force", description = "proceed even if there is no evidence that the bucket ever belonged to the table")
     boolean force;
 
     private final RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
@@ -139,7 +138,7 @@ final class RepairCommand implements Callable<Integer> {
         return survey.problems().isEmpty()
                 ? ExitCode.OK
                 : fail(RepairText.count(survey.problems().size(), "partition")
-                        + " with missing or damaged items. `tidemark audit` says what to do.");
+                        + " with missing or damaged items. Run `tidemark audit` to see what to do.");
     }
 
     /** A damaged directory would log the advice to run this command. */
@@ -184,7 +183,7 @@ final class RepairCommand implements Callable<Integer> {
                 return;
             }
         }
-        throw new IllegalStateException("a file is still damaged. Check the free space, and try again in a minute.");
+        throw new IllegalStateException("a file is still damaged. Check the free disk space, and try again in a minute.");
     }
 
     private int fail(String reason) {

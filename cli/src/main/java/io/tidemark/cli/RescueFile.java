@@ -40,7 +40,7 @@ final class RescueFile extends OutputStream {
 
     static RescueFile create(Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailure(path + " exists, and a rescue replaces no file. Give another name to --output.");
+            throw new CommandFailure(path + " already exists, and will not be overwritten. Specify a different --output.");
         }
         if (path.getParent() != null && !Files.isDirectory(path.getParent())) {
             throw new CommandFailure("The output cannot be written: there is no directory " + path.getParent() + ".");
@@ -51,7 +51,7 @@ final class RescueFile extends OutputStream {
         // The other run may have given this file its name just now.
         if (channel.tryLock() == null || Files.exists(path)) {
             channel.close();
-            throw new CommandFailure("Another rescue is writing " + draft + ". Wait for it, or give another --output.");
+            throw new CommandFailure("Another restore is writing " + draft + ". Wait for it to finish, or specify a different --output.");
         }
         return new RescueFile(path, draft, channel.truncate(0));
     }

@@ -46,11 +46,9 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "restore",
-        description = "restore a log to an earlier time or from a backup, or rescue one topic",
+        description = "restore the log or a single topic to an earlier time, or restore a backup",
         footer = {
-            "On AWS, it first pauses maintenance for three days, so that the bucket keeps the objects of the past. Without --time, it"
-                    + " does nothing else. It changes no record of the deployment, deletes no table, and prints the steps that"
-                    + " are left. It can be stopped and run again. See docs/backup-and-restore.md.",
+            "On AWS, the command first pauses maintenance for three days, so that old objects stay" + " in the bucket. Without --time, it does nothing else." + " It does not change any live records or delete any table, and it prints the remaining" + " steps. It can be interrupted and run again. See docs/backup-and-restore.md.",
             "",
             "Examples:",
             "  tidemark restore --table log --bucket log-1234",
@@ -70,10 +68,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--time",
             paramLabel = "TIME",
-            description = "a moment shortly before the mistake, such as '2026-11-30 08:00' or -2h")
+            description = "the time to restore to, shortly before the mistake, such as '2026-11-30 08:00' or -2h")
     Optional<String> typedTime = Optional.empty();
 
-    @Option(names = "--give-up", description = "accept the loss of the records that cannot be read anywhere")
+    @Option(names = "--give-up", description = "accept the loss of records that cannot be recovered")
     boolean givesUp;
 
     @Mixin
@@ -82,19 +80,19 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
-            description = "only save the committed records that this topic had at that time")
+            description = "restore only this topic, by saving the committed records that it had at that time to --output")
     Optional<String> topic = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "KEY", description = "save only the records with this key, as read does")
+    @Option(names = "--key", paramLabel = "KEY", description = "save only the records with this key, matched as in tidemark read")
     Optional<String> key = Optional.empty();
 
-    @Option(names = "--output", paramLabel = "FILE", description = "the new file for the records of --topic")
+    @Option(names = "--output", paramLabel = "FILE", description = "the file to create for the records of --topic")
     Optional<Path> output = Optional.empty();
 
-    @Option(names = "--resume-maintenance", description = "end the pause of maintenance")
+    @Option(names = "--resume-maintenance", description = "end the maintenance pause")
     boolean resumes;
 
-    @Option(names = "--from", paramLabel = "BACKUP", description = "replace the data directory with this copy of it")
+    @Option(names = "--from", paramLabel = "BACKUP", description = "replace the data directory with this backup")
     Optional<Path> backup = Optional.empty();
 
     @Mixin
@@ -146,14 +144,14 @@ final class RestoreCommand implements Callable<Integer> {
         boolean isAlone = Stream.of(typedTime, topic, key, output).allMatch(Optional::isEmpty) && !givesUp && !resumes;
         if (!(storage.isGiven() && isAlone && storage.location() instanceof StorageBackend.Directory directory)) {
             throw new ParameterException(
-                    spec.commandLine(), "--from needs --data, and takes no other option but --yes");
+                    spec.commandLine(), "--from requires --data, and accepts no other option except --yes");
         }
         ItemAndObjectStores.checkExists(new StorageBackend.Directory(from));
         Path data = directory.path();
         try {
             require(
                     Files.notExists(data) || !Files.isSameFile(from, data),
-                    "--from must be another directory than --data");
+                    "--from and --data must be different directories");
             new DirectoryRestoreRun(data, from, spec.commandLine().getOut(), environment).run(confirmation);
         } catch (ParameterException | CommandFailure e) {
             throw e;
@@ -168,17 +166,17 @@ final class RestoreCommand implements Callable<Integer> {
                 .orElseThrow(
                         () -> new ParameterException(
                                 spec.commandLine(),
-                                "give --table and --bucket. For a data directory, give --data and --from. See docs/backup-and-restore.md#back-up-a-data-directory"));
+                                "specify --table and --bucket. For a data directory, specify" + " --data and --from. See" + " docs/backup-and-restore.md#back-up-a-data-directory"));
         // DynamoDB also takes an ARN. But maintenance obeys only a pause with the name of its table.
-        require(settings.table().matches("[\\w.-]{3,255}"), "--table must be the name of a table, and not its ARN");
+        require(settings.table().matches("[\\w.-]{3,255}"), "--table must be a table name, not an ARN");
         require(!resumes || typedTime.isEmpty(), "--resume-maintenance cannot be combined with --time");
         require(topic.isPresent() == output.isPresent(), "--topic and --output must be given together");
         require(
                 output.filter(file -> file.toString().endsWith(".gz")).isEmpty(),
-                "--output is not compressed, so leave .gz out");
+                "--output is not compressed, so its name must not end with .gz");
         require(key.isEmpty() || topic.isPresent(), "--key needs --topic");
         require(typedTime.isPresent() || (topic.isEmpty() && !givesUp), "--topic and --give-up need --time");
-        require(topic.isEmpty() || !givesUp, "--give-up is only for the whole log, so it cannot have --topic");
+        require(topic.isEmpty() || !givesUp, "--give-up applies only to a full restore, so it cannot be combined with --topic");
         try {
             topic.ifPresent(TopicName::new);
         } catch (IllegalArgumentException e) {
@@ -195,7 +193,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     private void restore(LiveDeployment live, Instant time, RestoreText text) throws StartupException, IOException {
         TableRestore restore = new TableRestore(live.table(), topic.isPresent() ? "rescue" : "restored", time);
-        text.say("time", time + ". If this command stops, go on with:");
+        text.say("time", time + ". If this command is interrupted, resume it with:");
         text.command(repetition(time, text));
         live.bringBackMarks(time);
         live.requireOwnBucket();
@@ -235,14 +233,14 @@ final class RestoreCommand implements Callable<Integer> {
                     text.say(
                             "waiting",
                             wait == TableRestore.Wait.BACKUP
-                                    ? "The backups of DynamoDB are about five minutes behind."
-                                    : "DynamoDB creates " + restore.newTable() + ". That takes from minutes to hours.");
+                                    ? "DynamoDB's backups are about five minutes behind."
+                                    : "DynamoDB is creating " + restore.newTable() + ". This takes anywhere from minutes to hours.");
                 }
                 Duration waited = Duration.between(start, environment.clock().instant());
                 line.show(() -> "waited %d:%02d ...".formatted(waited.toMinutes(), waited.toSecondsPart()));
             });
             line.clear();
-            text.say("table", restore.newTable() + " is ready. If you do not need it any more:");
+            text.say("table", restore.newTable() + " is ready. To delete it when you no longer need it:");
             text.command(text.aws("delete-table", restore.newTable()));
             LongConsumer show = n -> line.show(() -> "removed " + RepairText.count(n, "delete marker") + " ...");
             // A rescue reads no file of an Iceberg table, and nothing would delete those of a dropped table again.
@@ -252,9 +250,9 @@ final class RestoreCommand implements Callable<Integer> {
             text.say(
                     "bucket",
                     removed.map(count -> "removed " + RepairText.count(count, "delete marker"))
-                            .orElse("has no versioning, so it has no deleted objects to bring back"));
+                            .orElse("has no versioning, so deleted objects cannot be recovered"));
             if (removed.orElse(0L) > 0) {
-                text.say("", "Erased records can be back. After their next deletion, bucket_noncurrent_days restarts.");
+                text.say("", "Erased records may be back. When they are deleted again, bucket_noncurrent_days" + " starts over.");
             }
         }
     }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /** Prints the lines of {@code tidemark restore}, and writes commands for the deployment that a user can paste into a shell. */
 record RestoreText(PrintWriter out, PrintWriter err, AwsSettings deployment) {
     static final String PRODUCERS =
-            "Start idempotent and transactional Kafka producers again, or their writes can fail.";
+            "Restart idempotent and transactional Kafka producers, or their writes can fail.";
 
     String table() {
         return deployment.table();

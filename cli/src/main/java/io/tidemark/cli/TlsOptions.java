@@ -27,24 +27,22 @@ final class TlsOptions {
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "certificate chain in PEM format. It turns on TLS, logins and ACLs for both ports, and is"
-                    + " loaded again when it changes. If there is no user yet, " + ADMIN_PASSWORD
-                    + " makes the user admin")
+            description = "certificate chain in PEM format. It enables TLS, authentication and ACLs on both" + " ports, and is reloaded when it changes. If there are no users yet, the user admin is" + " created with the password in " + ADMIN_PASSWORD)
     Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "the certificate's key in PEM format")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "the certificate's private key in PEM format")
     Optional<Path> key = Optional.empty();
 
     @Option(
             names = "--oidc-issuer",
             paramLabel = "ISSUER",
-            description = "also accept tokens whose claim iss is this; their user is jwt:SUBJECT")
+            description = "also accept tokens with this iss claim, which authenticate as the user jwt:SUBJECT")
     Optional<String> issuer = Optional.empty();
 
     @Option(
             names = "--oidc-audience",
             paramLabel = "NAME",
-            description = "what the claim aud of a token must contain; without that claim, what client_id must be")
+            description = "the value that a token's aud claim must contain, or that its client_id must equal if" + " it has no aud claim")
     Optional<String> audience = Optional.empty();
 
     @Option(
@@ -57,13 +55,12 @@ final class TlsOptions {
     @Option(
             names = "--oidc-user-claim",
             paramLabel = "CLAIM",
-            description = "the claim of a token that names its user, jwt:VALUE (default: sub)")
+            description = "the claim that identifies a token's user, as jwt:VALUE (default: sub)")
     Optional<String> userClaim = Optional.empty();
 
     @Option(
             names = "--no-logins",
-            description = "serve other machines without TLS and logins: everybody who can reach the ports can read and"
-                    + " delete all records")
+            description = "accept connections from other machines without TLS or authentication." + " Anyone who can reach the ports can then read and delete all records")
     boolean noLogins;
 
     /** @throws ParameterException if the options do not fit together */
@@ -74,12 +71,12 @@ final class TlsOptions {
         }
         if (certificate.isEmpty()) {
             if (tokens.isPresent()) {
-                throw wrong("--oidc-issuer also needs --tls-cert and --tls-key, because logins need TLS");
+                throw wrong("--oidc-issuer also needs --tls-cert and --tls-key, because authentication requires TLS");
             }
             return options.withOpenToAll(noLogins);
         }
         if (noLogins) {
-            throw wrong("--no-logins cannot be combined with --tls-cert: TLS always comes with logins");
+            throw wrong("--no-logins cannot be combined with --tls-cert, because TLS always enables authentication");
         }
         Optional<String> adminPassword = SavedPassword.in(environment, ADMIN_PASSWORD);
         return options.withSecurity(new SecurityOptions(certificate.get(), key.orElseThrow(), tokens, adminPassword));

@@ -15,7 +15,7 @@ final class TopicOptions {
             names = "--default-partitions",
             paramLabel = "COUNT",
             converter = PartitionCount.class,
-            description = "number of partitions of a new topic, unless its creator chooses (default 1)")
+            description = "default number of partitions for new topics (default 1)")
     int partitions = NewTopic.DEFAULT_PARTITIONS;
 
     @Option(
@@ -23,13 +23,13 @@ final class TopicOptions {
             paramLabel = "TIME",
             converter = Retention.class,
             description =
-                    "how long a new topic keeps records, such as 12h, 30d or forever (default: forever). Existing topics do not change")
+                    "default retention for new topics, such as 12h, 30d or forever (default:" + " forever). Existing topics are not affected")
     Optional<Duration> retention = Optional.empty();
 
     @Option(
             names = "--no-auto-create-topics",
             description =
-                    "do not create a topic when a Kafka client uses an unknown name (on AWS, the server never does)")
+                    "do not create a topic automatically when a Kafka client uses an unknown name" + " (on AWS, the server never does)")
     boolean noAutoCreate;
 
     ServerOptions applyTo(ServerOptions options) {

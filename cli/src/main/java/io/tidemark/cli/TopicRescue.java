@@ -68,25 +68,21 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         }
         if (!file.leftOut().isEmpty()) {
             text.say("large", "These records are too large for HTTP. Before you delete the restored table, copy them");
-            text.say("", "with a Kafka client from 127.0.0.1:9099, where this server has the topic:");
+            text.say("", "with a Kafka client from 127.0.0.1:9099, where the following server serves the topic:");
             text.command(text.tidemark(
                     "local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "9099"));
             file.leftOut().forEach(place -> text.say("", place));
         } else if (file.lines() == 0) {
-            throw new CommandFailure("not rescued: the topic " + name + " had no record"
-                    + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. "
-                    + (key.isPresent() ? "Check the key, or give" : "Give")
-                    + " an earlier --time. Maintenance is still paused.");
+            throw new CommandFailure("not restored: the topic " + name + " had no records" + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. " + (key.isPresent() ? "Check the key, or specify" : "Specify") + " an earlier --time. Maintenance is still paused.");
         }
         file.complete();
         text.say("saved", RepairText.count(file.lines(), "record") + " of the topic " + name + " in " + file.path());
         if (key.isEmpty()) {
-            text.say("", "The file also has the keys that were erased since that time. Erase them again after a load.");
+            text.say("", "The file also contains keys that were erased since that time." + " Erase them again after loading it.");
         }
         printNextSteps(topic, file);
         if (!file.leftOut().isEmpty()) {
-            throw new CommandFailure("The file lacks "
-                    + RepairText.count(file.leftOut().size(), "record") + ". See the lines under \"large\".");
+            throw new CommandFailure("The file is missing " + RepairText.count(file.leftOut().size(), "record") + ". See the lines under \"large\".");
         }
     }
 
@@ -95,9 +91,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         return topics.stream()
                 .filter(topic -> topic.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("There was no topic " + name + " at that time. If it was deleted"
-                        + " before, give an earlier --time."
-                        + NearestName.hint(
+                .orElseThrow(() -> new CommandFailure("There was no topic " + name + " at that time. If it was already deleted, specify an earlier --time." + NearestName.hint(
                                 name.value(),
                                 topics.stream()
                                         .map(topic -> topic.name().value())
@@ -114,8 +108,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
             }
         });
         if (offsetsOf(log, topic).stream().anyMatch(offsets -> offsets.lastStableOffset() < offsets.highWatermark())) {
-            throw new CommandFailure("An open transaction of the restored table could not be aborted, and would hide"
-                    + " records. Run the command again. If that does not help, give a slightly different --time.");
+            throw new CommandFailure("An open transaction in the restored table could not be aborted, and would hide" + " records. Run the command again. If that does not help, specify a slightly different --time.");
         }
     }
 
@@ -166,8 +159,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     "failed",
                     "If objects are missing or damaged, repair the restored table, and run this command again:");
             text.command(text.tidemark("repair", table, "--from-table", live.table(), "--give-up"));
-            throw new CommandFailure("not rescued: " + e.getMessage()
-                    + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
+            throw new CommandFailure("not restored: " + e.getMessage() + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
         } finally {
             lines.send();
         }
@@ -185,19 +177,19 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 RepairText.count(topic.partitionCount(), "partition") + ", and the configs "
                         + RestoreText.shell(pairs(configs)));
         String target = chooseTarget(topic);
-        text.say("next", "1. Load the file. Give each command the --url of your deployment. Stop if one fails.");
+        text.say("next", "1. Load the file. Add your deployment's --url to each command, and stop if one fails.");
         text.command(onTopic("topics create --partitions " + topic.partitionCount(), target, pairs(DURING_LOAD)));
         text.command(
                 onTopic("load --keep-partitions", target, List.of(file.path().toString())));
         text.say(
                 "",
-                "2. Give the topic its configs. From then on, retention and compaction apply to the loaded records.");
+                "2. Set the topic's configs. From then on, retention and compaction apply to the" + " loaded records.");
         String resets = DURING_LOAD.keySet().stream()
                 .filter(name -> !configs.containsKey(name))
                 .map(name -> " --reset " + name)
                 .collect(Collectors.joining());
         text.command(onTopic("topics configure --yes" + resets, target, pairs(configs)));
-        text.say("", "3. Only if the load has succeeded, delete the restored table, and resume maintenance.");
+        text.say("", "3. Only if the load succeeded, delete the restored table and resume maintenance.");
         text.command(text.aws("delete-table", table));
         text.command(text.resumption(live.tableInUse()));
     }
@@ -212,22 +204,22 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     .all()
                     .forEach(any -> today.put(any.name().value(), any));
         } catch (UnreadableItemException e) {
-            text.say("", "The topics of the deployment cannot be read, so the next commands use a new topic.");
+            text.say("", "The deployment's topics cannot be read, so the following commands use a new topic.");
             return withSuffix(topic, "-rescued");
         }
         Topic namesake = today.get(topic.name().value());
         if (namesake == null) {
             return topic.name().value();
         } else if (namesake.id().equals(topic.id())) {
-            text.say("", "This topic was not deleted since. If you look for a deleted one, give an earlier --time.");
-            text.say("", "A load into it would double its records, so the next commands use a new topic.");
+            text.say("", "This topic has not been deleted since. To restore a deleted one, specify an earlier --time.");
+            text.say("", "Loading into it would duplicate its records, so the following commands use a new topic.");
             text.say("", "See docs/erasing.md#after-a-mistake.");
         } else {
             String partitions = RepairText.count(namesake.partitionCount(), "partition");
             text.say("", "It was deleted and created again, with " + partitions + ". Producers write to that topic.");
             text.say(
                     "",
-                    "The next commands use another name. To get the old one, see docs/reference/recovery.md#single-topic-restore.");
+                    "The following commands use a different name." + " To get the old name back, see docs/reference/recovery.md#single-topic-restore.");
         }
         String target = withSuffix(topic, "-rescued");
         for (int number = 2; today.containsKey(target); number++) {
@@ -275,7 +267,7 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         }
 
         private static IllegalStateException refusal() {
-            return new IllegalStateException("The server of a rescue only reads the bucket.");
+            return new IllegalStateException("A single-topic restore must not write to the bucket.");
         }
     }
 }

@@ -153,7 +153,7 @@ final class UsageErrors {
                     + command.getCommandSpec().positionalParameters().stream()
                             .map(ArgSpec::paramLabel)
                             .filter(label -> label.equals(PLAIN_ARGUMENTS.get(option)))
-                            .map(label -> ". Give " + label + " without it")
+                            .map(label -> ". Specify " + label + " without this option")
                             .findFirst()
                             .or(() -> nearestOption(option, command).map(name -> question(Optional.of(name))))
                             .orElse(hint);

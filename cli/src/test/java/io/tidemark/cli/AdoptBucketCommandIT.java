@@ -40,7 +40,7 @@ class AdoptBucketCommandIT {
         CommandResult refused = adopt("--force=false");
 
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("refers to no object", "--force");
+        assertThat(refused.err()).contains("does not refer to any object", "--force");
         assertThat(maintain(other)).contains("belongs to the table " + live.table(), "--table " + other.table());
         assertThat(adopt("--force"))
                 .isEqualTo(new CommandResult(

@@ -127,7 +127,7 @@ class CopyCommandIT {
 
         assertThat(refused.status()).isOne();
         assertThat(refused.err())
-                .contains("An erasure is unfinished", "A script needs --yes")
+                .contains("An erasure is still in progress", "A script needs --yes")
                 .containsPattern("usually by 20\\d\\d-\\d\\d-\\d\\d");
         assertThat(AllItems.in(copy)).isEmpty();
         assertCopies(from, "--to-data=" + copy, "--yes");
@@ -144,7 +144,7 @@ class CopyCommandIT {
         CommandResult.assertRejected(
                 "the target must be outside the source", "copy", "--data=" + old, "--to-data=" + old.resolve("copy"));
         CommandResult.assertRejected(
-                "give either --to-data alone, or --to-table and --to-bucket", "copy", "--to-table=t");
+                "specify either --to-data alone, or --to-table and --to-bucket", "copy", "--to-table=t");
 
         assertThat(copy).doesNotExist();
     }

@@ -273,7 +273,7 @@ class LocalCommandTest {
     void optionsForTlsAndTokensMustFitTogether() {
         assertRejected("--tls-cert and --tls-key must be given together", "--tls-cert=c");
         assertRejected(
-                "--no-logins cannot be combined with --tls-cert: TLS always comes with logins",
+                "--no-logins cannot be combined with --tls-cert, because TLS always enables authentication",
                 "--tls-cert=c",
                 "--tls-key=k",
                 "--no-logins");
@@ -285,7 +285,7 @@ class LocalCommandTest {
                 "--oidc-issuer, --oidc-audience and --oidc-jwks must be given together, and none can be empty",
                 "--oidc-user-claim=email");
         assertRejected(
-                "--oidc-issuer also needs --tls-cert and --tls-key, because logins need TLS",
+                "--oidc-issuer also needs --tls-cert and --tls-key, because authentication requires TLS",
                 "--oidc-issuer=i",
                 "--oidc-audience=a",
                 "--oidc-jwks=keys.json");

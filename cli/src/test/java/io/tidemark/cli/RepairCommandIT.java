@@ -107,7 +107,7 @@ class RepairCommandIT {
 
         CommandResult declined = adoptOnTerminal("n\n");
         assertThat(declined.status()).isEqualTo(1);
-        assertThat(declined.err()).contains("The table " + live.table() + " will refuse all requests");
+        assertThat(declined.err()).contains("The table " + live.table() + " will reject all requests");
         assertThat(adoptOnTerminal("y\n").out())
                 .contains(live.table() + " is retired", "belongs to the table " + restored.table());
     }

@@ -81,7 +81,7 @@ class RepairCommandTest {
                 in all    a: 1 record lost, with times from 1970-01-01T00:00:02Z to 1970-01-01T00:00:02Z
                 """);
         assertThat(listed.err()).contains("1 partition with lost records", "--give-up");
-        assertThat(declined.err()).contains("give up 1 record for good? [y/N]", "Nothing was changed.");
+        assertThat(declined.err()).contains("permanently give up 1 record? [y/N]", "Nothing was changed.");
         assertThat(List.of(listed.status(), declined.status())).containsOnly(1);
         assertThat(files()).isEqualTo(before);
     }
@@ -98,7 +98,7 @@ class RepairCommandTest {
         assertThat(result.status()).isZero();
         assertThat(result.out())
                 .contains("repaired  a-0", "repaired  b-0")
-                .containsOnlyOnce("Keys can be missing, have older values, or return after their deletion.");
+                .containsOnlyOnce("Keys may be missing, have older values, or reappear after they were deleted.");
         assertThat(audit().out()).contains("findings  none");
         assertThat(offsets("a", 0)).containsExactly(0L, 2L);
         assertThat(offsets("b", 0)).containsExactly(1L, 2L);
@@ -106,7 +106,7 @@ class RepairCommandTest {
 
     @Test
     void fromTableNeedsAnotherTable() {
-        String reason = "--from-table needs --table with another table, and --bucket";
+        String reason = "--from-table requires --bucket, and a different table in --table";
         CommandResult.assertRejected(reason, "repair", "--data", data.toString(), "--from-table", "t");
         CommandResult.assertRejected(reason, "repair", "--table", "t", "--bucket", "b", "--from-table", "t");
     }

@@ -28,7 +28,7 @@ final class RepairTextTest {
                 .erase(new TopicPartition(topic.name(), 0), Bytes.utf8("k"), RequestDeadline.NONE));
         log.objects().delete(log.keys("data/"));
 
-        assertThat(textOf(log)).contains("erasures fail, because their tombstones at the offsets [1] are lost");
+        assertThat(textOf(log)).contains("erasures will fail, because their tombstones at the offsets [1] are lost");
     }
 
     @Test

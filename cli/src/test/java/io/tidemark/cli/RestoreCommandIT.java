@@ -214,9 +214,9 @@ class RestoreCommandIT {
         CommandResult second = runPrinted(first, "--time");
 
         assertThat(first.out())
-                .contains("DynamoDB creates " + live.table() + "-restored-", "compared")
+                .contains("DynamoDB is creating " + live.table() + "-restored-", "compared")
                 .doesNotContain("ahead");
-        assertThat(second.out()).contains("orders: 500 offsets").doesNotContain("DynamoDB creates");
+        assertThat(second.out()).contains("orders: 500 offsets").doesNotContain("DynamoDB is creating");
     }
 
     @Test
@@ -259,7 +259,7 @@ class RestoreCommandIT {
         assertThat(liveItemsWithoutPause()).isEqualTo(before);
         assertThat(run("audit", restored, "--deep").status()).isZero();
         assertThat(runPrinted(done, "adopt-bucket").err()).isEmpty();
-        assertThat(restore(AT_TIME).err()).contains(restored + " has adopted the bucket already");
+        assertThat(restore(AT_TIME).err()).contains(restored + " has already adopted the bucket");
     }
 
     @Test
@@ -350,7 +350,7 @@ class RestoreCommandIT {
 
         assertThat(stores.objects().list("tables/", "", 1)).isEmpty();
         assertThat(objects()).containsAll(ofLog);
-        assertThat(rescued.out()).contains("1,500 records", "bucket_noncurrent_days restarts");
+        assertThat(rescued.out()).contains("1,500 records", "bucket_noncurrent_days starts over");
     }
 
     @Test
@@ -407,7 +407,7 @@ class RestoreCommandIT {
         copyTable("restored", TIME);
 
         assertThat(restore(AT_TIME).out())
-                .contains("recovery.md#permissions", "no erasure reaches")
+                .contains("recovery.md#permissions", "Erasures do not remove values")
                 .doesNotContain("bucket_noncurrent_days", "Iceberg");
     }
 
@@ -588,7 +588,7 @@ class RestoreCommandIT {
         String restored = copyTable("restored", TIME);
         Map<ItemKey, Item> before = AwsTestEndpoint.scan(live);
 
-        assertThat(run("adopt-bucket", restored).err()).contains(live.table() + " will refuse", "a copy", "--yes");
+        assertThat(run("adopt-bucket", restored).err()).contains(live.table() + " will reject", "a copy", "--yes");
         assertThat(AwsTestEndpoint.scan(live)).isEqualTo(before);
 
         env.runDue(StoreInterceptor.NONE);
@@ -654,7 +654,7 @@ class RestoreCommandIT {
         }
         assertThat(prepared.out()).contains("drops these queues: packers on orders.");
         assertThat(adopted.out())
-                .containsSubsequence("drops these queues: packers on orders.", "the backup lacks: young.");
+                .containsSubsequence("drops these queues: packers on orders.", "not in the backup: young.");
         assertThat(run("audit", restored, "--deep").out()).contains("findings  none");
     }
 
@@ -753,7 +753,7 @@ class RestoreCommandIT {
                         "behind    orders: 500 offsets",
                         "returns   newer: is not in that table")
                 .doesNotContain("quiet");
-        assertThat(again.err()).contains("more than the list shows");
+        assertThat(again.err()).contains("more than the list above shows");
         assertThat(rescued.out()).contains("--partitions 1 newer ").doesNotContain("newer-rescued");
     }
 
@@ -769,7 +769,7 @@ class RestoreCommandIT {
 
         assertThat(List.of(ofKey, ofTopic)).allSatisfy(result -> {
             assertThat(result.status()).isEqualTo(1);
-            assertThat(result.err()).contains("not rescued", "earlier --time");
+            assertThat(result.err()).contains("not restored", "earlier --time");
             assertThat(result.out()).doesNotContain("saved", "tidemark load");
         });
         assertThat(ofKey.err()).contains("the key C17");
@@ -787,10 +787,10 @@ class RestoreCommandIT {
 
         CommandResult other = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("b"));
 
-        assertThat(same.out()).contains("would double", "was not deleted since", "earlier --time");
+        assertThat(same.out()).contains("would duplicate", "has not been deleted since", "earlier --time");
         assertThat(other.out())
                 .contains("created again, with 1 partition", "--partitions 2 orders-rescued-2 ")
-                .doesNotContain("would double");
+                .doesNotContain("would duplicate");
     }
 
     @Test
@@ -816,7 +816,7 @@ class RestoreCommandIT {
                         "partition 0, offset 3\n",
                         "--table " + restored)
                 .doesNotContain("--give-up");
-        assertThat(rescued.err()).contains("lacks 2 records");
+        assertThat(rescued.err()).contains("is missing 2 records");
         assertThat(rescued.status()).isOne();
         assertPrintedCommandsLoad(rescued, "large", 3);
         try (LocalServer server = serverOn(restored);
@@ -1036,7 +1036,7 @@ class RestoreCommandIT {
         assertThat(runPrinted(failed, "repair --table " + restored, "--yes").status())
                 .isZero();
         assertThat(runPrinted(failed, "--time").out()).contains("1,000 records", "--partitions 2 orders-rescued");
-        assertThat(runPrinted(failed, "--time").err()).contains("replaces no file");
+        assertThat(runPrinted(failed, "--time").err()).contains("will not be overwritten");
         assertThat(Files.readAllLines(file)).hasSize(1_000);
     }
 }

@@ -29,7 +29,7 @@ final class RestoreCommandTest {
         --time=-2h --key=k                         | --key needs --topic
         --topic=t --output=f                       | --topic and --give-up need --time
         --give-up                                  | --topic and --give-up need --time
-        --time=-2h --topic=t --output=f --give-up  | --give-up is only for the whole log, so it cannot have --topic
+        --time=-2h --topic=t --output=f --give-up  | --give-up applies only to a full restore, so it cannot be combined with --topic
         """)
     void optionsThatDoNotFitAreRefusedBeforeAnyRequest(String options, String reason) {
         CommandResult.assertRejected(
@@ -40,7 +40,7 @@ final class RestoreCommandTest {
     void directoryAndArnAreRefused() {
         assertThat(CommandResult.of("restore", "--data=" + folder).err()).contains("#back-up-a-data-directory");
         CommandResult.assertRejected(
-                "--table must be the name of a table, and not its ARN",
+                "--table must be a table name, not an ARN",
                 "restore",
                 "--endpoint=http://127.0.0.1:0",
                 "--table=arn:aws:dynamodb:eu-central-1:123456789012:table/log",
@@ -82,7 +82,7 @@ final class RestoreCommandTest {
             assertThatThrownBy(file::complete).isInstanceOf(FileAlreadyExistsException.class);
         }
 
-        assertThatThrownBy(() -> RescueFile.create(path)).hasMessageContaining("replaces no file");
+        assertThatThrownBy(() -> RescueFile.create(path)).hasMessageContaining("will not be overwritten");
 
         assertThat(path).hasContent("mine");
         assertThat(folder.resolve("p.jsonl.incomplete")).hasSize(1);

@@ -389,7 +389,7 @@ class RestoreDirectoryIT {
             assertThat(values).isEqualTo(committed == 1 ? List.of("b", "f", "g") : List.of("f", "g"));
             assertThat(billing.committed(Set.of(ORDERS))).containsEntry(ORDERS, new OffsetAndMetadata(1));
         }
-        assertThat(restored.out()).contains("keep offsets that the backup lacks: young.");
+        assertThat(restored.out()).contains("keep committed offsets that are not in the backup: young.");
         assertThat(CommandResult.of("audit", "--data=" + data(), "--deep").out())
                 .contains("findings  none");
     }
@@ -420,7 +420,7 @@ class RestoreDirectoryIT {
             producer.close(Duration.ZERO);
         }
 
-        assertThat(restore(data(), backup()).out()).contains("keep offsets that the backup lacks: young.");
+        assertThat(restore(data(), backup()).out()).contains("keep committed offsets that are not in the backup: young.");
 
         try (LocalServer server = start(data());
                 KafkaConsumer<String, String> young = consumer(server, "young")) {
@@ -472,8 +472,8 @@ class RestoreDirectoryIT {
         }
 
         assertThat(restore(data(), backup()).out())
-                .contains("Dropped 4 records", "ACLs are those of the earlier data", "No offsets have jumped")
-                .contains("that the earlier data still had", "with their tables: newer.");
+                .contains("Dropped 4 records", "ACLs come from the previous data", "No offsets have jumped")
+                .contains("that the previous data had", "with their tables: newer.");
         assertThat(usersOf(data())).containsExactly("admin");
     }
 
@@ -483,7 +483,7 @@ class RestoreDirectoryIT {
 
         assertThat(out)
                 .contains(
-                        "repeats 0 erasures", "idempotent", "#after-the-cutover", "ACLs are those of the earlier data")
+                        "repeats 0 erasures", "idempotent", "#after-the-cutover", "ACLs come from the previous data")
                 .doesNotContain("with their tables");
         String command = "  tidemark restore ";
         String back = out.substring(out.indexOf(command) + command.length()).strip();
@@ -505,7 +505,7 @@ class RestoreDirectoryIT {
         CommandResult refused = restore(other, backup());
 
         assertThat(refused.status()).isOne();
-        assertThat(refused.err()).contains("of another log", "A script needs --yes");
+        assertThat(refused.err()).contains("belongs to a different log", "A script needs --yes");
         assertThat(other.toFile().list()).noneMatch(name -> name.startsWith("re"));
         try (LocalServer server = start(other)) {
             assertThat(run(server, "read", "orders", "--format=value")).isEqualTo("theirs\n");
@@ -520,7 +520,7 @@ class RestoreDirectoryIT {
         CommandResult refused = restore(data(), empty);
 
         assertThat(refused.status()).isOne();
-        assertThat(refused.err()).contains("of another log", "A script needs --yes");
+        assertThat(refused.err()).contains("belongs to a different log", "A script needs --yes");
         assertThat(data().toFile().list()).noneMatch(name -> name.startsWith("re"));
     }
 
@@ -543,7 +543,7 @@ class RestoreDirectoryIT {
 
         assertThat(CommandResult.of("restore", "--data=" + fresh, "--from=" + backup(), "--yes")
                         .out())
-                .contains("ACLs are those of the backup", "Offsets have jumped in 2 partitions");
+                .contains("ACLs come from the backup", "Offsets have jumped in 2 partitions");
         assertThat(usersOf(fresh)).containsExactly("ann");
     }
 
@@ -557,7 +557,7 @@ class RestoreDirectoryIT {
             run(server, "topics", "delete", "orders", "--yes");
         }
 
-        assertThat(restore(data(), saved).out()).contains("ACLs are those of the earlier data", "have jumped in 1");
+        assertThat(restore(data(), saved).out()).contains("ACLs come from the previous data", "have jumped in 1");
         assertThat(usersOf(data())).containsExactly("admin");
     }
 
@@ -568,7 +568,7 @@ class RestoreDirectoryIT {
         assertThat(root.resolve("lost")).doesNotExist();
 
         assertThat(restore(root.resolve("lost"), backup(), "--yes").out())
-                .contains("cannot be counted", "ACLs are those of the backup", "have jumped in 2 partitions")
+                .contains("cannot be counted", "ACLs come from the backup", "have jumped in 2 partitions")
                 .contains(root.resolve("lost") + " did not exist", "tidemark groups seek GROUP TOPIC --to latest");
         assertThat(restore(root.resolve("lost"), backup()).out()).doesNotContain("did not exist");
     }
@@ -597,8 +597,8 @@ class RestoreDirectoryIT {
     @Test
     void wrongBackupOrOptionChangesNothing() throws IOException {
         assertThat(restore(data(), root.resolve("none")).err()).contains("there is no data directory");
-        assertThat(restore(data(), data()).err()).contains("another directory");
-        assertThat(CommandResult.of("restore", "--from=" + backup()).err()).contains("--from needs --data");
+        assertThat(restore(data(), data()).err()).contains("different directories");
+        assertThat(CommandResult.of("restore", "--from=" + backup()).err()).contains("--from requires --data");
         assertThat(CommandResult.of("restore", "--from=" + backup(), "--data=" + data(), "--time=-1h")
                         .err())
                 .contains("no other option");

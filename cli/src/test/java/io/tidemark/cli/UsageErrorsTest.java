@@ -28,11 +28,11 @@ final class UsageErrorsTest {
         read orders -c 1                   | tidemark read         | unknown option -c. Did you mean -n?
         read orders -J                     | tidemark read         | unknown option -J. Did you mean --format json?
         read --folow                       | tidemark read         | unknown option --folow. Did you mean --follow?
-        read -t orders                     | tidemark read         | unknown option -t. Give TOPIC without it
-        topics configure a -c segment.ms=1 | tidemark topics configure | unknown option -c. Give NAME=VALUE without it
+        read -t orders                     | tidemark read         | unknown option -t. Specify TOPIC without this option
+        topics configure a -c segment.ms=1 | tidemark topics configure | unknown option -c. Specify NAME=VALUE without this option
         read orders -x                     | tidemark read         | unknown option -x
         write orders -5°                   | tidemark write        | unexpected argument -5°. Put -- before a VALUE that begins with -
-        write orders -hello                | tidemark write        | give -h by itself, or put -- before a value that begins with -
+        write orders -hello                | tidemark write        | use -h by itself, or put -- before a value that begins with -
         write orders -x                    | tidemark write        | unknown option -x. Put -- before a VALUE that begins with -
         write orders --kye=a               | tidemark write        | unknown option --kye. Did you mean --key?
         read orders more                   | tidemark read         | unexpected argument more

@@ -175,20 +175,20 @@ final class LocalTablesIT {
             run("tables", "pause", "orders");
             run("write", "orders", "x");
             assertThat(result("topics", "trim", "orders", "-o", "end").err())
-                    .contains("The table has not copied", "--yes");
+                    .contains("Not all of these records have been copied", "--yes");
             call("POST", "/v3/clusters/local/topics/orders/records:delete", """
                     {"partitions": [{"partition_id": 0, "before_offset": 1}]}""");
             run("tables", "enable", "orders");
             maintain();
 
             String answer = run("tables", "wait", "orders", "--timeout", "0").strip();
-            assertThat(answer).contains("deleted before a run copied them: 1.").doesNotContain("all records");
+            assertThat(answer).contains("deleted before they were copied: 1.").doesNotContain("all records");
 
             Files.writeString(Path.of(answer.replaceFirst(".* -init ", "")).resolveSibling("current"), "lost");
             maintain();
             CommandResult damaged = result("tables", "wait", "orders", "--timeout", "0");
             assertThat(damaged.status()).isNotZero();
-            assertThat(damaged.err()).contains("its last run has failed", "lost");
+            assertThat(damaged.err()).contains("its last update failed", "lost");
         }
     }
 

@@ -11,27 +11,26 @@ final class AclOptions {
             names = "--allow",
             paramLabel = "OPERATION",
             split = ",",
-            description = "read, write, create, delete, alter, describe, describe-configs, alter-configs,"
-                    + " idempotent-write or all; several with commas")
+            description = "operations to allow, separated by commas: read, write, create, delete, alter," + " describe, describe-configs, alter-configs, idempotent-write or all")
     List<String> allowed = new ArrayList<>();
 
     @Option(
             names = "--deny",
             paramLabel = "OPERATION",
             split = ",",
-            description = "operations that are denied, whatever other ACLs allow")
+            description = "operations to deny, even if other ACLs allow them")
     List<String> denied = new ArrayList<>();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
-            description = "a topic; 'orders-*' means all with this prefix, and '*' means all. Can be repeated")
+            description = "a topic name, a prefix such as 'orders-*', or '*' for all topics; may be repeated")
     List<String> topics = new ArrayList<>();
 
-    @Option(names = "--group", paramLabel = "NAME", description = "a consumer group, likewise")
+    @Option(names = "--group", paramLabel = "NAME", description = "a consumer group, in the same form as --topic")
     List<String> groups = new ArrayList<>();
 
-    @Option(names = "--transactional-id", paramLabel = "NAME", description = "a transactional id, likewise")
+    @Option(names = "--transactional-id", paramLabel = "NAME", description = "a transactional id, in the same form as --topic")
     List<String> transactionalIds = new ArrayList<>();
 
     @Option(names = "--cluster", description = "the cluster: users, ACLs, metrics and subscriptions")

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark acls}. */
 @Command(
         name = "acls",
-        description = "list, add and remove the rules for what each user may do",
+        description = "list, add and remove ACLs, which define each user's permissions",
         addMethodSubcommands = false,
         footer = {
             AccessTarget.HELP,
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class AclsCommand implements Runnable {
-    private static final String USER = "a user's name, jwt:SUBJECT for tokens, or '*' for all who have logged in";
+    private static final String USER = "a user name, jwt:SUBJECT for tokens, or '*' for all authenticated users";
 
     @Spec
     CommandSpec spec;
@@ -52,7 +52,7 @@ public final class AclsCommand implements Runnable {
         list(Optional.empty(), new AclOptions());
     }
 
-    @Command(description = "list the ACLs that fit all given arguments (default)")
+    @Command(description = "list the ACLs that match all given arguments (default)")
     void list(
             @Parameters(paramLabel = "USER", arity = "0..1", description = USER) Optional<String> user,
             @Mixin AclOptions options) {
@@ -65,7 +65,7 @@ public final class AclsCommand implements Runnable {
                                 .toList()));
     }
 
-    @Command(description = "allow or deny operations to a user, and show the new ACLs")
+    @Command(description = "allow or deny operations for a user, and show the new ACLs")
     void add(@Parameters(paramLabel = "USER", description = USER) String user, @Mixin AclOptions options) {
         AclSelection selection = AclSelection.of(Optional.of(user), options);
         List<AclBinding> acls = selection.toAdd();
@@ -100,14 +100,14 @@ public final class AclsCommand implements Runnable {
         }
     }
 
-    @Command(description = "remove the ACLs of a user that fit all given options, and show them")
+    @Command(description = "remove a user's ACLs that match all given options, and show them")
     void remove(@Parameters(paramLabel = "USER", description = USER) String user, @Mixin AclOptions options) {
         AclSelection selection = AclSelection.of(Optional.of(user), options);
         new AccessTarget(storage, connection).run(Use.CHANGE, access -> {
             List<AclBinding> acls =
                     access.acls().stream().filter(selection::matches).toList();
             if (acls.isEmpty()) {
-                throw new CommandFailure("No ACL fits, so nothing was removed. `tidemark acls list` shows them.");
+                throw new CommandFailure("No ACL matches, so nothing was removed. Run `tidemark acls list` to see all ACLs.");
             }
             access.removeAcls(acls);
             print(acls);

@@ -19,10 +19,10 @@ final class NewPassword {
     }
 
     private static String typed(String user) {
-        String password = PasswordPrompt.ask("New password of " + user + ": ")
+        String password = PasswordPrompt.ask("New password for " + user + ": ")
                 .orElseThrow(() -> new CommandFailure("No password was given. Type it, or pipe it into the command."));
-        if (!PasswordPrompt.ask("The same again: ").equals(Optional.of(password))) {
-            throw new CommandFailure("The two passwords differ. Nothing was changed.");
+        if (!PasswordPrompt.ask("Repeat the password: ").equals(Optional.of(password))) {
+            throw new CommandFailure("The passwords do not match. Nothing was changed.");
         }
         return password;
     }
@@ -31,7 +31,7 @@ final class NewPassword {
         try {
             return StrictUtf8Codec.decode(System.in.readNBytes(MAX_INPUT_BYTES))
                     .map(SavedPassword::of)
-                    .orElseThrow(() -> new CommandFailure("The password is not text in UTF-8. Save it as UTF-8."));
+                    .orElseThrow(() -> new CommandFailure("The password is not valid UTF-8. Save it as UTF-8."));
         } catch (IOException e) {
             throw new CommandFailure("The password cannot be read from standard input: " + e.getMessage());
         }

@@ -18,10 +18,8 @@ import java.util.Optional;
  */
 record Check(
         String name, HttpLambdaFunction function, List<String> needs, Runnable calls, String store, String advice) {
-    private static final String DID_NOT_RUN = "did not run, or crashed. After a deployment, wait until its snapshot is"
-            + " ready. A new account runs only ten functions at once.";
-    private static final String TOO_SLOW = "was too slow: the gateway has stopped waiting, but the request may have"
-            + " taken effect. Then raise its memory_mb.";
+    private static final String DID_NOT_RUN = "did not run, or crashed. After a deployment, wait until its SnapStart snapshot is ready." + " A new AWS account allows only ten concurrent executions.";
+    private static final String TOO_SLOW = "was too slow: the gateway timed out, but the request may have taken effect." + " In that case, increase its memory_mb.";
 
     /** Returns whether the caller lacks a right. A firewall, an expired token and a missing route also give 403. */
     static boolean isDenied(CommandFailure failure) {
@@ -56,33 +54,31 @@ record Check(
     String explain(CommandFailure failure) {
         Optional<ApiRefusal> answer = answerIn(failure);
         if (answer.isEmpty() && failure instanceof ApiOutage) {
-            return "Check your network. A proxy can also cut long or large requests.";
+            return "Check your network. A proxy can also drop long-running or large requests.";
         }
         if (answer.filter(refusal -> refusal.status() == 401).isPresent()) {
-            return "Correct the login.";
+            return "Check your credentials.";
         }
         if (answer.filter(refusal -> refusal.is("POLICY_VIOLATION")).isPresent()) {
-            return "The log itself has refused this. Remove the cause that it names, and check again.";
+            return "Tidemark itself rejected this request. Fix the cause that it reports, and run the check again.";
         }
         if (answer.filter(ApiRefusal::isFromGateway).isPresent()) {
             return explainGateway(answer.get()).orElse(advice);
         }
         return failure instanceof Probes.StoreFailure
                         || answer.filter(refusal -> refusal.status() >= 500).isPresent()
-                ? "The function " + function.handlerName() + ", or the server, probably cannot use " + store
-                        + ". Check its role, and the policies of " + store + " and its KMS key. " + readTheLog()
+                ? "The function " + function.handlerName() + ", or the server, probably cannot access " + store + ". Check its IAM role, and the policies of " + store + " and its KMS key. " + readTheLog()
                 : advice;
     }
 
     private Optional<String> explainGateway(ApiRefusal refusal) {
         if (isMissingRoute(refusal)) {
-            return Optional.of("The gateway lacks a route of the function " + function.handlerName()
-                    + ". Apply the module with its whole routes.json, and with the functions of the same release.");
+            return Optional.of("The gateway is missing a route for the function " + function.handlerName() + ". Apply the Terraform module with its complete routes.json, and with functions from" + " the same release.");
         }
         return switch (refusal.status()) {
-            case 403 -> Optional.of("The gateway has refused your credentials, or a firewall the request.");
+            case 403 -> Optional.of("The gateway rejected your credentials, or a firewall blocked the request.");
             case 429 ->
-                Optional.of("The gateway throttles this route. Raise the module's throttle or route_throttles.");
+                Optional.of("The gateway is throttling this route. Increase the module's throttle or route_throttles.");
             case 500, 502 -> Optional.of(aboutFunction(DID_NOT_RUN));
             case 503 -> Optional.of(aboutFunction(DID_NOT_RUN + " Or it " + TOO_SLOW));
             case 504 -> Optional.of(aboutFunction(TOO_SLOW));
@@ -99,6 +95,6 @@ record Check(
     }
 
     static String readTheLog(String function) {
-        return "The reason is in the log, where NAME is the module's name: aws logs tail /aws/lambda/NAME-" + function;
+        return "To see the reason, run this command with the module's name in place of NAME: aws logs" + " tail /aws/lambda/NAME-" + function;
     }
 }

@@ -28,27 +28,17 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark check}. It runs the {@link Checks}, and prints a line for each as soon as it ends. */
 @Command(
         name = "check",
-        description = "say whether a deployment works",
+        description = "test whether a deployment works",
         footer = {
-            "It tries each function of the API, and each thing that Tidemark assumes of the gateway. It also works with"
-                    + " a server. Each line runs twice, and FIRST includes the start of a function. Some lines, such"
-                    + " as transaction, make several calls. The line value writes to the route values with gzip, a key"
-                    + " and a time, and tries a write that must be refused. The last lines say what was not tried.",
+            "Tests each function of the API, and each gateway behavior that Tidemark relies on." + " It also works with a server. Each check runs twice, and the FIRST column includes a" + " function's cold start. Some checks, such as transaction, make several calls." + " The value check writes to the values route with gzip, a key and a timestamp, and" + " tries a write that must be rejected. The last lines list what was not tested.",
             "",
-            "It writes about 9 MB into a topic whose name begins with tidemark-check-, and deletes that topic at the"
-                    + " end, also after Ctrl-C. A transactional id of the same name expires after seven days. The"
-                    + " function of --function must be among the module's subscriber_functions, and must accept the"
-                    + " value {\"tidemark_check\":true}.",
+            "The command writes about 9 MB to a topic whose name begins with tidemark-check-, and" + " deletes that topic when it ends, even after Ctrl-C." + " A transactional id of the same name expires after seven days." + " The --function must be listed in the module's subscriber_functions, and must accept" + " the value {\"tidemark_check\":true}.",
             "",
-            "It skips a line that you may not run, and creates its topic only if you may also delete it. On a server,"
-                    + " it needs rights for the topics and transactional ids that begin with tidemark-check-, and for"
-                    + " the group tidemark-check. --function needs ALTER on the cluster.",
+            "The command skips checks that you do not have permission to run, and creates its" + " topic only if you can also delete it. On a server, it needs permissions for the" + " topics and transactional ids that begin with tidemark-check-, and for the group" + " tidemark-check. --function requires ALTER on the cluster.",
             "",
-            "Status 403 fails a line if the gateway refuses each path with a colon, or if a simpler request has"
-                    + " reached the same route, as when a firewall refuses only binary bodies.",
+            "Status 403 counts as a failure if the gateway rejects every path that contains a" + " colon, or if a simpler request to the same route succeeded, as when a firewall" + " blocks only binary bodies.",
             "",
-            "The exit status is 1 if a line has failed. It is also 1 if the command had to skip its topic, its first"
-                    + " write, or a line that you have asked for.",
+            "The exit status is 1 if a check failed. It is also 1 if the command had to skip" + " creating its topic, its first write, or a check that you requested.",
             "",
             "  tidemark check --url https://abc123.execute-api.eu-central-1.amazonaws.com --maintenance"
         })
@@ -65,14 +55,14 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--function",
             paramLabel = "ARN",
-            description = "also have a subscription deliver one record to this function; on a server, a URL")
+            description = "also deliver one record to this function through a subscription. For a server, specify a URL")
     Optional<String> function = Optional.empty();
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = Wait.class,
-            description = "check maintenance, and wait this long for it and for --function (default: 5m)")
+            description = "how long to wait for maintenance and for --function; implies --maintenance (default: 5m)")
     Optional<Duration> wait = Optional.empty();
 
     @Mixin
@@ -120,12 +110,12 @@ public final class CheckCommand implements Callable<Integer> {
 
     private void summarize() {
         if (function.isEmpty()) {
-            listing.summarize("Not tried: subscriptions. Give --function ARN.");
+            listing.summarize("Not tested: subscriptions. Add --function ARN.");
         }
         if (!checksMaintenance()) {
-            listing.summarize("Not tried: maintenance. Give --maintenance.");
+            listing.summarize("Not tested: maintenance. Add --maintenance.");
         }
-        listing.summarize("Not tried: reads that wait, functions of queues, tables and Kafka's protocol.");
+        listing.summarize("Not tested: long polling, queue functions, Iceberg tables and the Kafka API.");
         listing.summarize(count(Result.OK) + " passed, " + count(Result.FAILED) + " failed, " + count(Result.SKIPPED)
                 + " skipped.");
     }
@@ -134,8 +124,7 @@ public final class CheckCommand implements Callable<Integer> {
     private void requireEnough() {
         for (String name : Checks.REQUIRED) {
             if (results.get(name) == Result.SKIPPED) {
-                throw new CommandFailure("Too little could be checked. Use credentials that may run the line \"" + name
-                        + "\". If yours may, a gateway or a firewall refuses its requests.");
+                throw new CommandFailure("Too many checks were skipped. Use credentials that have permission to run the check \"" + name + "\". If yours do, a gateway or a firewall is blocking its requests.");
             }
         }
     }
@@ -171,7 +160,7 @@ public final class CheckCommand implements Callable<Integer> {
                 .filter(need -> results.get(need) != Result.OK)
                 .findFirst();
         if (unmet.isPresent()) {
-            report(check, Result.SKIPPED, millis, List.of("It needs the check \"" + unmet.get() + "\"."));
+            report(check, Result.SKIPPED, millis, List.of("It depends on the check \"" + unmet.get() + "\"."));
             return;
         }
         try {
@@ -185,7 +174,7 @@ public final class CheckCommand implements Callable<Integer> {
             report(check, Result.SKIPPED, millis, List.of(String.valueOf(e.getMessage())));
         } catch (CommandFailure e) {
             if (Check.isDenied(e)) {
-                report(check, Result.SKIPPED, millis, List.of("You may not do this. " + e.getMessage()));
+                report(check, Result.SKIPPED, millis, List.of("Permission denied. " + e.getMessage()));
             } else {
                 report(check, Result.FAILED, millis, List.of(String.valueOf(e.getMessage()), check.explain(e)));
             }

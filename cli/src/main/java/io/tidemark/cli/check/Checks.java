@@ -26,14 +26,13 @@ final class Checks {
     /** The command fails if it has skipped one of these: most lines need the first two, and the others run on request. */
     static final List<String> REQUIRED = List.of(TOPIC, SMALL_WRITE, SUBSCRIPTION, MAINTENANCE);
 
-    private static final String TABLE = "the table";
-    private static final String BUCKET = "the bucket";
+    private static final String TABLE = "the DynamoDB table";
+    private static final String BUCKET = "the S3 bucket";
 
     private static final String CHANGED =
-            "A proxy or gateway on the way probably changes or refuses this request. Let it pass as it is.";
+            "A proxy or gateway probably modifies or blocks this request." + " Configure it to forward the request unchanged.";
     private static final String SIZE_LIMIT =
-            "A firewall or gateway on the way probably allows less than 6 MB. Raise its"
-                    + " limit, or keep requests and answers smaller. If the function ran out of memory, raise its memory_mb.";
+            "A firewall or gateway probably has a size limit below 6 MB." + " Increase that limit, or keep requests and responses smaller." + " If the function ran out of memory, increase its memory_mb.";
 
     private Checks() {}
 
@@ -44,7 +43,7 @@ final class Checks {
                 List.of(),
                 connect,
                 TABLE,
-                "If the URL may be wrong: it is the module's output api_url, or the address of a server.");
+                "Check the URL. It must be the module's api_url output, or the address of a server.");
     }
 
     static List<Check> of(Probes probes) {
@@ -58,8 +57,7 @@ final class Checks {
                         List.of(SMALL_WRITE),
                         probes::repeatKey,
                         TABLE,
-                        "A proxy or gateway on the way probably drops the header Idempotency-Key. Let it pass:"
-                                + " without it, a repeated write is stored twice."),
+                        "A proxy or gateway probably drops the Idempotency-Key header." + " Configure it to forward that header. Without it, a retried write is stored twice."),
                 new Check(READ, FETCH, List.of(LARGE_WRITE), probes::readLarge, BUCKET, CHANGED),
                 new Check(
                         BINARY_BODY,
@@ -67,8 +65,7 @@ final class Checks {
                         List.of(READ),
                         probes::writeAndReadBatch,
                         TABLE,
-                        "A proxy or gateway on the way probably treats bodies as text. Let it pass"
-                                + " application/octet-stream in both directions: the commands load and read need it."),
+                        "A proxy or gateway probably treats bodies as text." + " Configure it to forward application/octet-stream in both directions," + " which the load and read commands require."),
                 new Check("lookup", LOOKUP, List.of(SMALL_WRITE), probes::lookUp, TABLE, CHANGED),
                 new Check(
                         "time range",
@@ -76,32 +73,28 @@ final class Checks {
                         List.of(SMALL_WRITE),
                         probes::readRange,
                         TABLE,
-                        "A proxy or gateway on the way probably changes the query. Let it pass as it is, or give times"
-                                + " as milliseconds."),
+                        "A proxy or gateway probably modifies the query string." + " Configure it to forward the query string unchanged, or specify times in" + " milliseconds."),
                 new Check(
                         "colon in a route",
                         FETCH,
                         List.of(SMALL_WRITE),
                         probes::callRouteWithColon,
                         TABLE,
-                        "Either a proxy or gateway on the way changes or refuses a \":\" in a path, or your credentials"
-                                + " may not call such routes. Let paths pass as they are, and allow POST on records:read."
-                                + " Queues, transactions and each read of the clients need these paths."),
+                        "Either a proxy or gateway modifies or blocks a \":\" in a path, or your" + " credentials do not have permission to call such routes." + " Forward paths unchanged, and allow POST on records:read." + " Queues, transactions and all reads by the clients require these paths."),
                 new Check(
                         "transaction",
                         TRANSACTIONS,
                         List.of(SMALL_WRITE),
                         probes::commitTransaction,
                         TABLE,
-                        "A proxy on the way probably drops the headers that begin with Tidemark-. Let them pass."),
+                        "A proxy probably drops the headers that begin with Tidemark-." + " Configure it to forward them."),
                 new Check(
                         "encoded path",
                         TRANSACTIONS,
                         List.of(),
                         probes::encodePath,
                         TABLE,
-                        "The gateway decodes paths in another way than the functions expect. Use only letters, digits,"
-                                + " \".\", \"_\" and \"-\" in subjects and transactional ids."),
+                        "The gateway decodes paths differently from what the functions expect." + " Use only letters, digits, \".\", \"_\" and \"-\" in subjects and" + " transactional ids."),
                 new Check("queue", QUEUES, List.of(SMALL_WRITE), probes::workOnQueue, TABLE, CHANGED),
                 new Check(LARGEST_WRITE, PRODUCE, List.of(LARGE_WRITE), probes::writeLargest, BUCKET, SIZE_LIMIT),
                 new Check(
@@ -113,8 +106,7 @@ final class Checks {
                         List.of(BINARY_BODY),
                         probes::writeValue,
                         TABLE,
-                        "A proxy or gateway on the way probably changes the query, Content-Encoding or the status of a"
-                                + " POST. Let them pass as they are: a sender to values takes status 200 for stored."),
+                        "A proxy or gateway probably modifies the query string, the" + " Content-Encoding header or the status of a POST." + " Configure it to forward them unchanged, because clients of the values" + " route treat status 200 as confirmation that the record was stored."),
                 new Check("registry", SCHEMAS, List.of(), probes::readRegistry, TABLE, CHANGED));
     }
 
@@ -125,9 +117,7 @@ final class Checks {
                 List.of(SMALL_WRITE),
                 () -> probes.awaitDelivery(function, wait),
                 TABLE,
-                "The function must be among the module's subscriber_functions, and accept a record with the value "
-                        + Probes.DELIVERED_VALUE + ". If it was not called, wake or deliver fails, or does not run. "
-                        + Check.readTheLog("wake") + ", or NAME-deliver");
+                "The function must be listed in the module's subscriber_functions, and must accept" + " a record with the value " + Probes.DELIVERED_VALUE + ". If it was not invoked, the wake or deliver function is failing or not running. " + Check.readTheLog("wake") + ", or NAME-deliver");
     }
 
     static Check maintenance(Probes probes, Duration wait) {
@@ -137,8 +127,6 @@ final class Checks {
                 List.of(SMALL_WRITE),
                 () -> probes.awaitRetention(wait),
                 TABLE,
-                "Maintenance is off, fails, or runs less often. Check the module's maintenance_enabled and"
-                        + " maintenance_schedule, or a server's --maintenance-interval, and give a longer --wait. "
-                        + Check.readTheLog("maintenance"));
+                "Maintenance is disabled, is failing, or has not run yet." + " Check the module's maintenance_enabled and maintenance_schedule, or a server's" + " --maintenance-interval, and specify a longer --wait. " + Check.readTheLog("maintenance"));
     }
 }

@@ -59,7 +59,7 @@ final class Probes {
 
     private static final String QUEUE = "/queues/" + ScratchTopic.PREFIX;
     private static final String OCTETS = "application/octet-stream";
-    private static final String SIMPLER_CALL = "A simpler call of this route has worked, but now ";
+    private static final String SIMPLER_CALL = "A simpler request to this route succeeded, but now ";
     private static final Bytes ZIPPED_TEA = Bytes.wrap(Base64.getDecoder().decode("H4sIAAAAAAACAytJTQQAsteGjgMAAAA="));
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration QUEUE_WAIT = Duration.ofSeconds(20);
@@ -162,17 +162,17 @@ final class Probes {
                     .at("/data/0");
             expect("the key", "a+b", read.at("/key/data").asText());
             expect("the timestamp", TIME_MS, read.path("timestamp").asLong());
-            expect("the unpacked value", "tea", read.at("/value/data").asText());
+            expect("the decompressed value", "tea", read.at("/value/data").asText());
         });
     }
 
     private void expectInvalidValueIsRefused() {
         try {
             api.bytes(post("/values?timestamp=never", object()));
-            throw new CommandFailure("A write with an invalid timestamp got the status of a success.");
+            throw new CommandFailure("A write with an invalid timestamp returned a success status.");
         } catch (ApiRefusal e) {
             if (Check.isDenied(e)) {
-                throw new Skipped("You may not do this. Add POST on values to your policy. " + e.getMessage());
+                throw new Skipped("Permission denied. Add POST on values to your policy. " + e.getMessage());
             } else if (e.status() != 400) {
                 throw e;
             }
@@ -226,7 +226,7 @@ final class Probes {
                     topic.path() + QUEUE + "/deliveries:receive",
                     "/transactions/" + topic.name() + ":end");
             throw Check.isForbiddenByGateway(e) && others.noneMatch(this::getsThrough)
-                    ? new CommandFailure("No path with a colon could be tried: " + e.getMessage())
+                    ? new CommandFailure("Every path with a colon was rejected: " + e.getMessage())
                     : e;
         }
     }
@@ -249,7 +249,7 @@ final class Probes {
             throw refusal;
         }
         if (!String.valueOf(refusal.getMessage()).contains('"' + id + '"')) {
-            throw new CommandFailure("The answer is not about the id \"" + id + "\": " + refusal.getMessage());
+            throw new CommandFailure("The response does not refer to the id \"" + id + "\": " + refusal.getMessage());
         }
     }
 
@@ -261,12 +261,12 @@ final class Probes {
                 record(OTHER, "STRING", "paid").put("base_sequence", 0).setAll(WireJson.tree(producer));
         long offset = committedEnd();
         onWorkingRoute(() -> write(post("/records", record).withHeader("Tidemark-Transactional-Id", topic.name())));
-        expect("the committed end before the commit", offset, committedEnd());
+        expect("the last stable offset before the commit", offset, committedEnd());
         TransactionEnd commit =
                 new TransactionEnd(producer.producerId(), producer.producerEpoch(), /* committed= */ true);
         api.json(ApiCall.json("POST", "/transactions/" + topic.name() + ":end", commit)
                 .repeatable());
-        expect("the committed end after the commit and its marker", offset + 2, committedEnd());
+        expect("the last stable offset after the commit and its marker", offset + 2, committedEnd());
     }
 
     private long committedEnd() {
@@ -333,7 +333,7 @@ final class Probes {
             SubscriptionProgress progress =
                     get(subscription, SubscriptionData.class).partitions().get(SMALL);
             if (progress.state() == SubscriptionState.WAITING) {
-                throw new CommandFailure("The delivery has failed: " + progress.lastError());
+                throw new CommandFailure("The delivery failed: " + progress.lastError());
             }
             return progress.nextOffset() > offset;
         });
@@ -405,7 +405,7 @@ final class Probes {
         } catch (ApiRefusal e) {
             return e;
         }
-        throw new CommandFailure("The API has found a name that does not exist.");
+        throw new CommandFailure("The API returned a result for a name that does not exist.");
     }
 
     private static void expect(String what, Object expected, Object actual) {

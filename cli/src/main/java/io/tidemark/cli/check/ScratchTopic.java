@@ -52,10 +52,9 @@ final class ScratchTopic {
             return Optional.empty();
         }
         return CompletableFuture.supplyAsync(this::tryToDelete)
-                .completeOnTimeout(Optional.of("The API does not answer."), limit.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(Optional.of("The API is not responding."), limit.toMillis(), TimeUnit.MILLISECONDS)
                 .join()
-                .map(problem -> "The topic " + name + " may be left: " + problem
-                        + " Delete it with the same --url and login: tidemark topics delete " + name);
+                .map(problem -> "The topic " + name + " may still exist: " + problem + " Delete it with the same --url and credentials: tidemark topics delete " + name);
     }
 
     private synchronized Optional<String> tryToDelete() {

@@ -158,8 +158,7 @@ public final class ApiClient implements Cluster {
                 case 403 ->
                     e.blamesClock
                             ? e
-                            : new CommandFailure(e.getMessage() + " If you may not list clusters, end the URL with "
-                                    + CLUSTERS + "/CLUSTER_ID.");
+                            : new CommandFailure(e.getMessage() + " If you do not have permission to list clusters, end the URL with " + CLUSTERS + "/CLUSTER_ID.");
                 default -> e;
             };
         }
@@ -388,10 +387,7 @@ public final class ApiClient implements Cluster {
         // The errors of a gateway also have a message.
         String message = error.path("message").asText("");
         if (problem.errorCode() == 0) {
-            message = base + " answered with status " + status
-                    + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
-                    + (status == 403 ? " It has refused " + routeOf(prefix, call) + "." : "")
-                    + gatewayAdvice(answer);
+            message = base + " responded with status " + status + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".") + (status == 403 ? " It rejected " + routeOf(prefix, call) + "." : "") + gatewayAdvice(answer);
         }
         if (status == 401 && (problem.errorCode() != 0 || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
@@ -418,7 +414,7 @@ public final class ApiClient implements Cluster {
         }
         return answer.blamesClock()
                 ? " " + HttpTransport.CLOCK_ADVICE
-                : " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign.";
+                : " Check the permissions of your AWS credentials, or the token in TIDEMARK_TOKEN." + " A custom domain needs --sign.";
     }
 
     private JsonNode errorIn(byte[] body) {
@@ -440,20 +436,17 @@ public final class ApiClient implements Cluster {
         if (problem instanceof ConnectException) {
             String advice = peer == Peer.OTHER_REGISTRY
                     ? "Check the URL of the other registry."
-                    : "Start one with \"tidemark local\" in another terminal, or name one with --url or TIDEMARK_URL.";
-            return new ApiOutage("No server answers at " + base + ". " + advice, mayHaveApplied);
+                    : "Start one with \"tidemark local\" in another terminal, or specify one with" + " --url or TIDEMARK_URL.";
+            return new ApiOutage("Cannot connect to a server at " + base + ". " + advice, mayHaveApplied);
         }
         if (problem instanceof SSLException handshake) {
             return new CommandFailure(
                     peer == Peer.OTHER_REGISTRY
-                            ? "No secure connection to " + base
-                                    + " is possible. Begin the URL with http:// if it has no TLS, or give"
-                                    + " the certificate of its authority with --source-ca FILE. The reason: "
-                                    + handshake.getMessage()
+                            ? "Cannot establish a TLS connection to " + base + ". If it does not use TLS, begin the URL with http://." + " Otherwise, specify its CA certificate with --source-ca FILE. Reason: " + handshake.getMessage()
                             : trust.explain(base, handshake));
         }
-        String reason = Objects.requireNonNullElse(problem.getMessage(), "it ended early");
-        String text = "The connection to " + base + " broke (" + reason + "). The last request may have taken effect.";
+        String reason = Objects.requireNonNullElse(problem.getMessage(), "closed unexpectedly");
+        String text = "The connection to " + base + " was lost (" + reason + "). The last request may have taken effect.";
         return retrier.hasAnswered() ? new ApiOutage(text, mayHaveApplied) : strangeAnswer();
     }
 
@@ -461,7 +454,7 @@ public final class ApiClient implements Cluster {
     public CommandFailure strangeAnswer() {
         return new CommandFailure(
                 peer == Peer.OTHER_REGISTRY
-                        ? base + " does not answer like a schema registry with Confluent's API. Check the URL."
-                        : base + " does not answer like Tidemark's HTTP API. Check the port in --url or TIDEMARK_URL.");
+                        ? base + " does not respond like a schema registry with Confluent's API. Check the URL."
+                        : base + " does not respond like Tidemark's HTTP API." + " Check the port in --url or TIDEMARK_URL.");
     }
 }

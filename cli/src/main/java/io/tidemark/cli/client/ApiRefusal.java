@@ -34,7 +34,7 @@ public final class ApiRefusal extends CommandFailure {
     @Override
     public String hint() {
         if (refusesUnknownField()) {
-            return " The API is older than this command. Upgrade it, or use the command of its release.";
+            return " The API is older than this CLI. Upgrade the API, or use the CLI from the same release.";
         }
         if (is(ErrorName.DECIMAL_MARK_NEEDED)) {
             return " Add --decimal-mark point or --decimal-mark comma.";

@@ -18,7 +18,7 @@ public final class Confirmation {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "do not ask, also on a terminal")
+            description = "do not ask for confirmation")
     boolean yes;
 
     /** Throws unless the answer is yes. Asks only if a person can read the question and answer it. */
@@ -59,7 +59,7 @@ public final class Confirmation {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;
         } catch (IOException e) {
-            throw new CommandFailure("The answer cannot be read: " + e.getMessage());
+            throw new CommandFailure("The confirmation cannot be read: " + e.getMessage());
         }
     }
 }

@@ -20,15 +20,14 @@ public final class ConnectionOptions {
             paramLabel = "URL",
             order = 900,
             scope = ScopeType.INHERIT,
-            description = "a server or an API Gateway (default: TIDEMARK_URL, or else " + LOCAL_URL + "). Requests to"
-                    + " an API Gateway are signed with your AWS credentials, or carry the token in TIDEMARK_TOKEN")
+            description = "URL of a server or an API Gateway (default: TIDEMARK_URL, or else " + LOCAL_URL + "). Requests to an API Gateway are signed with your AWS credentials, or use the token" + " in TIDEMARK_TOKEN")
     Optional<String> url = Optional.empty();
 
     @Option(
             names = "--sign",
             order = 901,
             scope = ScopeType.INHERIT,
-            description = "sign requests although the URL is not one of AWS, as for a custom domain")
+            description = "sign requests with your AWS credentials even if the URL is not an AWS address, as" + " with a custom domain")
     boolean sign;
 
     @Option(
@@ -36,8 +35,7 @@ public final class ConnectionOptions {
             paramLabel = "NAME",
             order = 902,
             scope = ScopeType.INHERIT,
-            description = "log in to a server as this user (default: TIDEMARK_USER). The password comes from"
-                    + " TIDEMARK_PASSWORD, or you are asked. With --user or --ca, the default URL is " + LOCAL_TLS_URL)
+            description = "log in to a server as this user (default: TIDEMARK_USER)." + " The password is read from TIDEMARK_PASSWORD, or from a prompt." + " With --user or --ca, the default URL is " + LOCAL_TLS_URL)
     Optional<String> user = Optional.empty();
 
     @Option(
@@ -45,8 +43,7 @@ public final class ConnectionOptions {
             paramLabel = "FILE",
             order = 903,
             scope = ScopeType.INHERIT,
-            description = "trust only the certificates in this PEM file (default: TIDEMARK_CA, or else those that Java"
-                    + " trusts)")
+            description = "trust only the certificates in this PEM file (default: TIDEMARK_CA, or else Java's" + " trust store)")
     Optional<Path> ca = Optional.empty();
 
     private final Map<String, String> variables;
@@ -90,8 +87,7 @@ public final class ConnectionOptions {
                 new ServerTrust(ca.or(() -> variable(environment, "TIDEMARK_CA").map(Path::of)));
         boolean expectsTls = login.isPresent() || trust.authorities().isPresent();
         URI base = Endpoints.choose(url, environment, expectsTls)
-                .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL
-                        + ", without a user or a query. Correct --url or TIDEMARK_URL."));
+                .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL + ", without a user name or a query string. Check --url or TIDEMARK_URL."));
         return new ApiClient(base, login(base, login, environment), trust, peer, environment);
     }
 
@@ -100,7 +96,7 @@ public final class ConnectionOptions {
         Optional<String> region = Endpoints.gatewayRegion(base);
         boolean isGateway = sign || region.isPresent();
         if (isGateway && user.isPresent()) {
-            throw new CommandFailure("An API Gateway has no users. Leave out --user, or give the URL of a server.");
+            throw new CommandFailure("An API Gateway has no users. Remove --user, or specify the URL of a server.");
         }
         if (sign || (isGateway && token.isEmpty())) {
             return Login.signature(region);
@@ -114,14 +110,13 @@ public final class ConnectionOptions {
     /** @param variable the name of the environment variable with the password */
     static Login password(URI base, String name, Map<String, String> environment, String variable) {
         if (name.contains(":")) {
-            throw new CommandFailure("Give only the name of the user. The password belongs into " + variable + ".");
+            throw new CommandFailure("Specify only the user name. Put the password in " + variable + ".");
         }
         if (!Endpoints.isSafeForPassword(base)) {
-            throw new CommandFailure("Others could read a password on its way to " + base
-                    + ", so none was sent. Begin the URL with https://.");
+            throw new CommandFailure("The password was not sent, because the connection to " + base + " is not encrypted. Begin the URL with https://.");
         }
         String password = SavedPassword.in(environment, variable)
-                .or(() -> PasswordPrompt.ask("Password of " + name + ": "))
+                .or(() -> PasswordPrompt.ask("Password for " + name + ": "))
                 .orElseThrow(() -> new CommandFailure(
                         "The password of " + name + " is missing. Set " + variable + ", or type it on a terminal."));
         return Login.password(name, password);

@@ -26,7 +26,7 @@ public final class Listing {
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
             description =
-                    "table, or jsonl or json for one object on each line (default: table on a terminal, else jsonl)")
+                    "table, or jsonl (or json) for one object per line (default: table on a" + " terminal, otherwise jsonl)")
     Optional<Format> format = Optional.empty();
 
     enum Format {

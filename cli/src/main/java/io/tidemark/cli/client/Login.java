@@ -12,24 +12,23 @@ import java.util.Optional;
 record Login(Credentials credentials, String refusal) {
     static final Login NONE = new Login(
             Credentials.NONE,
-            "needs a login. Give --user NAME, and type the password or set TIDEMARK_PASSWORD. Or put a token into"
-                    + " TIDEMARK_TOKEN.");
+            "requires authentication. Specify --user NAME, and type the password or set" + " TIDEMARK_PASSWORD. To use a token instead, set TIDEMARK_TOKEN.");
 
     static Login password(String user, String password) {
         return new Login(
                 Credentials.password(user, () -> password),
-                "refused the login of " + user + ": the name or the password is wrong.");
+                "rejected the credentials of " + user + ": the user name or the password is wrong.");
     }
 
     static Login token(String token) {
         return new Login(
                 Credentials.token(() -> token),
-                "refused the token in TIDEMARK_TOKEN. It may have expired. The log of the server has the reason.");
+                "rejected the token in TIDEMARK_TOKEN. It may have expired." + " See the server's log for the reason.");
     }
 
     static Login signature(Optional<String> region) {
         return new Login(
                 AwsSignature.in(region),
-                "is a server with logins, and takes no signature of AWS. Give --user instead of --sign.");
+                "is a server with its own authentication, and does not accept AWS signatures." + " Use --user instead of --sign.");
     }
 }

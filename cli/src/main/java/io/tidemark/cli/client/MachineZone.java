@@ -35,8 +35,7 @@ public final class MachineZone {
 
     /** Returns the time zone, or throws if it is not known. */
     public static ZoneId require() {
-        return ZONE.orElseThrow(() -> new CommandFailure("TZ is " + VARIABLE + ", which is not the name or the file of"
-                + " a time zone that Java knows. Set it to a name, or add an option such as --zone Europe/Berlin."));
+        return ZONE.orElseThrow(() -> new CommandFailure("TZ is " + VARIABLE + ", which Java does not recognize as a time zone name or file." + " Set it to a time zone name, or add an option such as --zone Europe/Berlin."));
     }
 
     /** Returns the time zone, or Java's guess. Call {@link #require} as soon as a result depends on it. */

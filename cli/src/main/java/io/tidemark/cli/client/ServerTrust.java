@@ -55,7 +55,7 @@ record ServerTrust(Optional<Path> authorities) {
             }
             return found;
         } catch (IOException e) {
-            throw new CommandFailure("The file " + file + " cannot be read. Correct --ca or TIDEMARK_CA.");
+            throw new CommandFailure("The file " + file + " cannot be read. Check --ca or TIDEMARK_CA.");
         } catch (CertificateException e) {
             throw new CommandFailure("The file " + file + " for --ca " + defectOf(text));
         }
@@ -67,9 +67,9 @@ record ServerTrust(Optional<Path> authorities) {
         } else if (pem.contains("-\0-\0")) {
             return "is in UTF-16. Save it as UTF-8.";
         } else if (!pem.contains(BEGIN)) {
-            return "has no certificate. Each begins with the line " + BEGIN + ".";
+            return "has no certificate. A certificate begins with the line " + BEGIN + ".";
         }
-        return "has a certificate that is cut off or damaged, or other text after it.";
+        return "has a certificate that is truncated, damaged, or followed by other text.";
     }
 
     /** Returns what went wrong in a handshake, and what to do. */
@@ -79,24 +79,23 @@ record ServerTrust(Optional<Path> authorities) {
         String reason = String.valueOf(problem.getMessage());
         String certificate = "The certificate of " + server;
         if (has(causes, CertificateExpiredException.class) || has(causes, CertificateNotYetValidException.class)) {
-            return certificate + " has expired, or is not valid yet. Check the clock, or let the server get a new one.";
+            return certificate + " has expired, or is not valid yet. Check the clock, or renew the server's certificate.";
         }
         if (has(causes, CertPathBuilderException.class) || has(causes, CertPathValidatorException.class)) {
             return certificate
                     + authorities
                             .map(file -> " is not signed by a certificate in " + file)
-                            .orElse(" is unknown")
-                    + ". Give the certificate of its authority with --ca FILE, or its own if it is self-signed.";
+                            .orElse(" is not trusted")
+                    + ". Specify its CA certificate with --ca FILE, or the certificate itself if it" + " is self-signed.";
         }
         // Java has no exception types for these two.
         if (reason.contains("No subject alternative") || reason.contains("No name matching")) {
-            return certificate + " is not made for the name " + server.getHost()
-                    + ". Use one of its names in --url or TIDEMARK_URL.";
+            return certificate + " is not valid for the host name " + server.getHost() + ". Use one of the certificate's names in --url or TIDEMARK_URL.";
         }
         if (reason.contains("unrecognized SSL message")) {
-            return server + " does not speak TLS. Begin the URL with http://, or start the server with --tls-cert.";
+            return server + " does not use TLS. Begin the URL with http://, or start the server with --tls-cert.";
         }
-        return "No secure connection to " + server + " is possible: " + reason;
+        return "Cannot establish a TLS connection to " + server + ": " + reason;
     }
 
     private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

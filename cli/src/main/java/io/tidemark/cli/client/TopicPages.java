@@ -39,7 +39,7 @@ public final class TopicPages {
     }
 
     public static Page parse(byte[] json) {
-        return Page.parse(json).orElseThrow(() -> new CommandFailure("The answer is not a list of records."));
+        return Page.parse(json).orElseThrow(() -> new CommandFailure("The response is not a list of records."));
     }
 
     public Page fetch(JsonNode query) {

@@ -23,7 +23,7 @@ public final class ZoneOption {
             names = "--zone",
             paramLabel = "ZONE",
             order = 800,
-            description = "the zone of times, such as UTC or Europe/Berlin (default: that of this machine)")
+            description = "the time zone for parsing and showing times, such as UTC or Europe/Berlin (default:" + " this machine's time zone)")
     Optional<ZoneId> zone = Optional.empty();
 
     private final Instant now = Instant.now();
@@ -42,8 +42,7 @@ public final class ZoneOption {
             if (namesNoZone.get()) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        option + " names no zone, so it can be in " + otherEnd.getZone() + " like the other end, or in "
-                                + machine + " like this machine. Add --zone with the one that you mean.");
+                        option + " has no time zone, so it could be in " + otherEnd.getZone() + " like the other end of the range, or in " + machine + " like this machine. Add --zone to choose one.");
             }
         }
     }

@@ -36,9 +36,9 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark apply}. */
 @Command(
         name = "apply",
-        description = "create and change the topics, subscriptions and queues that a file declares",
+        description = "create and update the topics, subscriptions and queues that a file declares",
         footer = {
-            "It deletes nothing, and keeps each setting that the file leaves out. A file looks like this:",
+            "The command never deletes anything, and keeps any setting that the file omits. Example file:",
             "  {\"topics\": {\"orders\": {\"partitions\": 6, \"queues\": {\"packers\": {\"start\": \"earliest\"}}}}}"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -49,7 +49,7 @@ public final class ApplyCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "the declaration as JSON, or - for standard input")
     String file;
 
-    @Option(names = "--dry-run", description = "check the file and show what differs, but change nothing")
+    @Option(names = "--dry-run", description = "validate the file and show the differences, without changing anything")
     boolean isDryRun;
 
     @Mixin
@@ -83,7 +83,7 @@ public final class ApplyCommand implements Runnable {
             byte[] bytes = input.readNBytes(HttpLimits.MAX_CARRIED_BYTES + 1);
             return StrictUtf8Codec.decode(bytes)
                     .filter(text -> bytes.length <= HttpLimits.MAX_CARRIED_BYTES)
-                    .orElseThrow(() -> new CommandFailure(file + " must be JSON in UTF-8, of at most 6 MB."));
+                    .orElseThrow(() -> new CommandFailure(file + " must be JSON in UTF-8, and at most 6 MB in size."));
         } catch (IOException e) {
             throw new CommandFailure("The declaration cannot be read: " + e.getMessage());
         }
@@ -93,7 +93,7 @@ public final class ApplyCommand implements Runnable {
     private static Optional<String> refusal(String function) {
         return SubscriberInvocationConfig.refuseUnlessUrl(function)
                 .filter(noUrl -> !function.startsWith("arn:"))
-                .map(neither -> "function must be the ARN of a Lambda function, or for a local server a URL.");
+                .map(neither -> "function must be the ARN of a Lambda function, or a URL for a local server.");
     }
 
     private static ClusterApi routesOf(ApiClient api) {

@@ -20,8 +20,8 @@ final class BinarySpellings {
         if (text.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
             String hex = text.replace("-", "");
             String ofDotNet = hex.replaceFirst("(..)(..)(..)(..)(..)(..)(..)(..)", "$4$3$2$1$6$5$8$7");
-            spellings.put(Bytes.wrap(HexFormat.of().parseHex(hex)), "a UUID of 16 bytes");
-            spellings.putIfAbsent(Bytes.wrap(HexFormat.of().parseHex(ofDotNet)), "a Guid of .NET");
+            spellings.put(Bytes.wrap(HexFormat.of().parseHex(hex)), "a 16-byte UUID");
+            spellings.putIfAbsent(Bytes.wrap(HexFormat.of().parseHex(ofDotNet)), "a .NET Guid");
         }
         if (text.matches("-?\\d{1,20}")) {
             BigInteger number = new BigInteger(text);

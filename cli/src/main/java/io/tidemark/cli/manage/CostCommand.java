@@ -22,9 +22,7 @@ import picocli.CommandLine.Mixin;
         name = "cost",
         description = "show what the servers' requests cost on AWS, and how to pay less",
         footer = {
-            "It shows the bill by cause, the fixed capacity to buy, the clients that cause early flushes, and"
-                    + " what a ceiling for these would save. Any"
-                    + " server answers for all. In a pipe, the answer is one JSON object.",
+            "Shows the cost by cause, the recommended provisioned capacity, the clients that cause" + " early flushes, and how much a cap on early flushes would save." + " Any server reports the cost of all servers. In a pipe, the output is one JSON object.",
             "",
             "  tidemark cost --url https://kafka.orders.internal:8080 --user admin --ca ca.pem",
             "  tidemark cost | jq .capacity"
@@ -35,10 +33,10 @@ public final class CostCommand implements Runnable {
     private static final double MIN_SAVED_DOLLARS = 5;
 
     private static final Map<String, String> EARLY_CAUSES = Map.of(
-            "prompt", "the client waits for each answer before it sends again",
+            "prompt", "the client waits for each response before it sends the next request",
             "bulk", "the client's batches are full. A larger batch.size helps",
-            "narrow", "the client sends one partition in a request, as librdkafka with idempotence does",
-            "probe", "the server tests whether waiting slows the client, or has found that it does",
+            "narrow", "the client sends only one partition per request, as librdkafka does with idempotence",
+            "probe", "the server is testing whether waiting slows down the client, or has found that it does",
             "immediate", "the topic has tidemark.commit.immediate");
 
     @Mixin
@@ -58,11 +56,11 @@ public final class CostCommand implements Runnable {
         if (!cost.isBilled()) {
             listing.note("");
             listing.note(
-                    "This server keeps its data on its own machine, so you pay nothing. The prices are no forecast:");
-            listing.note("on AWS, a server collects records for fewer writes, and reads from a cache.");
+                    "This server stores its data locally, so you pay nothing." + " These prices do not predict the cost on AWS,");
+            listing.note("where a server batches records into fewer writes, and serves reads from a cache.");
         } else {
             listing.note(
-                    "These are list prices on demand. Servers, storage, traffic and the functions' requests come on top.");
+                    "These are on-demand list prices. They exclude servers, storage, traffic and" + " the functions' requests.");
             printServers(cost);
             printCapacity(cost);
         }
@@ -109,7 +107,7 @@ public final class CostCommand implements Runnable {
                 "peak_write_units",
                 "peak_read_units");
         for (String address : cost.missingServers()) {
-            listing.note("The bill lacks " + address + ": it has just started.");
+            listing.note("The total excludes " + address + ", which has only just started.");
         }
     }
 
@@ -117,21 +115,19 @@ public final class CostCommand implements Runnable {
         Cost.Capacity capacity = cost.capacity();
         listing.note("");
         if (capacity == null) {
-            listing.note("To advise a fixed capacity, each server must have reported a whole minute.");
+            listing.note("Provisioned capacity can be recommended only after every server has reported for a" + " full minute.");
             return;
         }
         String onDemand = dollars(capacity.onDemandDollarsPerMonth());
         String fixed = dollars(capacity.fixedDollarsPerMonth());
         if (capacity.savedDollarsPerMonth().doubleValue() < MIN_SAVED_DOLLARS) {
-            listing.note("Stay on demand: the table's requests cost $" + onDemand
-                    + " a month, and a fixed capacity for the peak $" + fixed + ".");
+            listing.note("Keep on-demand capacity: DynamoDB requests cost $" + onDemand + " a month, and provisioned capacity for the peak would cost $" + fixed + ".");
         } else {
-            listing.note("A fixed capacity saves $" + dollars(capacity.savedDollarsPerMonth()) + " a month: it costs $"
-                    + fixed + " instead of $" + onDemand + ". In the Terraform module:");
+            listing.note("Provisioned capacity saves $" + dollars(capacity.savedDollarsPerMonth()) + " a month: it costs $" + fixed + " instead of $" + onDemand + ". In the Terraform module:");
             listing.note("  table_capacity = { write_units = "
                     + capacity.writeUnits() + ", read_units = "
                     + capacity.readUnits() + " }");
-            listing.note("Add the units of the functions, if they serve HTTP requests or subscriptions.");
+            listing.note("If the functions serve HTTP requests or subscriptions, add the capacity units that they use.");
         }
         if (cost.servers().stream()
                 .anyMatch(server -> server.seconds() < Duration.ofDays(1).toSeconds())) {
@@ -158,9 +154,8 @@ public final class CostCommand implements Runnable {
         Cost.Ceiling ceiling = cost.ceiling();
         if (ceiling.savedDollarsPerMonth().doubleValue() > 0) {
             listing.note("");
-            listing.note("A ceiling would save about $" + dollars(ceiling.savedDollarsPerMonth())
-                    + " a month: --max-early-flushes 0, or server.max_early_flushes in the module.");
-            listing.note("The slowed clients would then get their answers only once in each commit interval.");
+            listing.note("A cap on early flushes would save about $" + dollars(ceiling.savedDollarsPerMonth()) + " a month: set --max-early-flushes 0, or server.max_early_flushes in the module.");
+            listing.note("The slowed clients would then get responses only once per commit interval.");
         }
     }
 

@@ -39,11 +39,11 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark erase}: erases a key from each partition that has it, and from its copies. */
 @Command(
         name = "erase",
-        description = "erase the records of one key from a topic, its dead letters and its table",
+        description = "erase a key's records from a topic, its dead letters and its Iceberg table",
         footer = {
-            "It searches the topic, asks, and writes a tombstone to each partition that has exactly this key.",
-            "It fails if the key can stay in the dead letters or the table, and names the place.",
-            "It looks into no value or header, so a dead letter without a key stays, with its error text.",
+            "Searches the topic, asks for confirmation, and writes a tombstone to each partition" + " that has exactly this key.",
+            "If the key may remain in dead letters or in the Iceberg table, the command fails and" + " says where.",
+            "Values and headers are not searched, so a dead letter without a key remains," + " including its error message.",
             "",
             "  tidemark erase customers --key c-17"
         })
@@ -61,10 +61,10 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(
             names = {"-k", "--key"},
             paramLabel = "TEXT",
-            description = "the key, as it is stored")
+            description = "the key, exactly as it is stored")
     Optional<String> text = Optional.empty();
 
-    @Option(names = "--key-base64", paramLabel = "BYTES", description = "a key that is no text, or has a schema")
+    @Option(names = "--key-base64", paramLabel = "BYTES", description = "the key in base64, if it is binary or has a schema")
     Optional<String> base64 = Optional.empty();
 
     @Mixin
@@ -131,8 +131,7 @@ public final class EraseCommand implements Callable<Integer> {
                 throw e;
             }
             throw new CommandFailure(e.getMessage() + e.hint()
-                    + " If it was deleted, its backups, table and dead letters can still have the key."
-                    + " Then create an empty topic with that name, and repeat this command.");
+                    + " If it was deleted, its backups, Iceberg table and dead letters may still" + " contain the key. To erase it there, create an empty topic with that name," + " and repeat this command.");
         }
         return configs;
     }
@@ -146,7 +145,7 @@ public final class EraseCommand implements Callable<Integer> {
             }
         });
         if (!tombstones.isEmpty()) {
-            listing.summarize("These partitions have their tombstone already: " + tombstones.keySet() + ".");
+            listing.summarize("These partitions already have a tombstone for the key: " + tombstones.keySet() + ".");
         }
         return tombstones;
     }
@@ -160,12 +159,12 @@ public final class EraseCommand implements Callable<Integer> {
                 throw e;
             }
             listing.summarize(
-                    "The API is older than this command, and does not record erasures. Erase this key again after a restore.");
+                    "The API is older than this CLI, and does not record erasures." + " Erase this key again after a restore.");
         }
     }
 
     private void announceTombstones(ApiClient api) {
-        listing.summarize("In each partition with the key, consumers and workers will get one record without a value.");
+        listing.summarize("Consumers and workers will receive a tombstone (a record without a value) in each" + " partition that has the key.");
         TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
     }
 
@@ -174,9 +173,7 @@ public final class EraseCommand implements Callable<Integer> {
             throws InterruptedException {
         Map<Integer, Long> tombstones = new TreeMap<>();
         partitions.forEach(partition -> tombstones.put(partition, writeTombstone(copies, partition)));
-        listing.summarize("Wrote a tombstone to each of these partitions: " + partitions
-                + ". Readers get the earlier values until maintenance removes them."
-                + " \"tidemark topics describe\" shows the progress.");
+        listing.summarize("Wrote a tombstone to each of these partitions: " + partitions + ". Readers still get the earlier values until maintenance removes them." + " \"tidemark topics describe\" shows the progress.");
         if (awaitsDeadLetters) {
             Thread.sleep(DEAD_LETTER_TIME);
         }
@@ -190,13 +187,13 @@ public final class EraseCommand implements Callable<Integer> {
 
     private Bytes key() {
         if (text.isPresent() == base64.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "give either --key or --key-base64");
+            throw new ParameterException(spec.commandLine(), "specify either --key or --key-base64");
         }
         try {
             return text.map(Bytes::utf8)
                     .orElseGet(() -> Bytes.wrap(Base64.getDecoder().decode(base64.orElseThrow())));
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--key-base64 is not base64: the key tea is dGVh");
+            throw new ParameterException(spec.commandLine(), "--key-base64 is not valid base64. For example, the key tea is dGVh");
         }
     }
 
@@ -215,18 +212,15 @@ public final class EraseCommand implements Callable<Integer> {
                     "records");
         }
         found.spellings()
-                .forEach((other, words) -> listing.summarize(words + " stays, with " + count(found.partitionsOf(other))
-                        + ". If it is the same person, run: " + commandFor(topic, other)));
+                .forEach((other, words) -> listing.summarize(words + " remains, with " + count(found.partitionsOf(other)) + ". If it is the same person, run: " + commandFor(topic, other)));
         if (found.unreadSpellings() > 0) {
             listing.summarize(
-                    "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())
-                            + ", too large for HTTP. \"tidemark read --key\" names the offsets, and a Kafka client shows the key.");
+                    "Another spelling remains in " + PartitionRange.count(found.unreadSpellings()) + ", too large for the HTTP API. \"tidemark read --key\" shows the offsets, and" + " a Kafka client can show the key.");
         }
         listing.summarize(
-                "Keys in another letter case, or that only contain this one, stay. \"tidemark read --grep TEXT -i\" finds them.");
+                "Keys that differ in case, or that only contain this key, are not erased." + " \"tidemark read --grep TEXT -i\" finds them.");
         listing.summarize(
-                "Copies stay in your own backups and replicas. On AWS, the backup of DynamoDB keeps them 35 days longer,"
-                        + " and a bucket with versions for bucket_noncurrent_days.");
+                "Copies remain in your own backups and replicas." + " On AWS, DynamoDB's backup keeps them for another 35 days, and a versioned bucket" + " keeps them for bucket_noncurrent_days.");
     }
 
     private String commandFor(String target, Bytes key) {
@@ -250,8 +244,7 @@ public final class EraseCommand implements Callable<Integer> {
             ObjectNode body = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
             return copies.send(topic, body, PartitionErasure.class).offset();
         } catch (CommandFailure e) {
-            throw new CommandFailure("The key is not erased from partition " + partition
-                    + " on, so run the command again. " + e.getMessage());
+            throw new CommandFailure("The key was not erased from partition " + partition + " or later partitions, so run the command again. " + e.getMessage());
         }
     }
 }

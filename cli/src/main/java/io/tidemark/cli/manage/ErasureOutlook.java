@@ -28,11 +28,10 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
                 TopicConfig.DEFAULTS.described(TOMBSTONE_TIME).orElseThrow().value())));
         String start = lines.isEmpty() ? "The" : "If that ends soon, the";
         String key = tombstone.compareTo(NEVER) < 0
-                ? "is gone by " + shown(values.plus(tombstone)) + "."
-                : "stays for ever. Run: tidemark topics configure " + topic + " " + TOMBSTONE_TIME + "=1d";
-        lines.add(start + " values are gone by " + shown(values) + ". The key " + key);
-        lines.add("That needs maintenance without a backlog. A data directory takes one more day,"
-                + " and a sweep_grace_minutes above 24 hours also adds time.");
+                ? "will be gone by " + shown(values.plus(tombstone)) + "."
+                : "is kept forever. To remove it, run: tidemark topics configure " + topic + " " + TOMBSTONE_TIME + "=1d";
+        lines.add(start + " values will be gone by " + shown(values) + ". The key " + key);
+        lines.add("This assumes that maintenance has no backlog. A data directory takes one more day, and a" + " sweep_grace_minutes above 24 hours also adds time.");
         return lines;
     }
 

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seek",
         aliases = "create",
-        description = "move a group without members to a time or an offset in a topic; creates the group",
+        description = "move an inactive group to a time or an offset in a topic; creates the group if necessary",
         footer = {
             "  tidemark groups seek billing orders --to 'yesterday 09:30' --dry-run",
             "  tidemark groups seek billing orders --offset 4711 --partition 2",
@@ -59,13 +59,13 @@ final class GroupSeekCommand implements Runnable {
             paramLabel = "N",
             converter = TypedOffset.Converter.class,
             description =
-                    "the offset of the next record to read; or in each partition start, end, or -5 for five before the end")
+                    "the offset of the next record to read. To move in every partition, use start," + " end, or -5 for five records before the end")
     Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
             names = {"--by", "--shift-by"},
             paramLabel = "N",
-            description = "skip so many records in each partition; with a minus, read them again")
+            description = "skip this many records in each partition, or go back if N is negative")
     Optional<Long> by = Optional.empty();
 
     @Option(
@@ -80,7 +80,7 @@ final class GroupSeekCommand implements Runnable {
     @Override
     public void run() {
         if (Stream.of(to, offset, by).filter(Optional::isPresent).count() != 1) {
-            throw new ParameterException(spec.commandLine(), "give one of --to, --offset and --by");
+            throw new ParameterException(spec.commandLine(), "specify exactly one of --to, --offset and --by");
         }
         Optional<String> time = to.map(typed -> SeekTarget.of(typed, seek.times));
         ApiClient api = groups.connection.connect();
@@ -110,7 +110,7 @@ final class GroupSeekCommand implements Runnable {
                     (seek.dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
         } else if (seek.dryRun
                 && api.get(GroupsCommand.path(group), ConsumerGroup.class).consumerCount() > 0) {
-            groups.listing.summarize("The group has members. They must stop before it can move.");
+            groups.listing.summarize("The group has active members. Stop them before you move it.");
         }
     }
 

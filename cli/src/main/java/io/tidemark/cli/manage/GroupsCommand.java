@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark groups}. */
 @Command(
         name = "groups",
-        description = "list, describe and configure groups, show their lag, and move them to a time or an offset",
+        description = "list, describe and configure consumer groups, show their lag, and reset their offsets",
         subcommands = GroupSeekCommand.class,
         addMethodSubcommands = false,
         footer = {
-            "Only a server has consumer groups. On Lambda, only configure works. A server with --table needs --advertise.",
+            "Consumer groups require a server. On Lambda, only configure works." + " A server with --table also needs --advertise.",
             "",
             "  tidemark groups lag billing",
             "  tidemark groups configure billing consumer.session.timeout.ms=20000",
@@ -51,7 +51,7 @@ public final class GroupsCommand implements Runnable {
         } catch (ApiRefusal e) {
             throw e.status() == 404
                     ? new CommandFailure(
-                            "This API has no consumer groups. Give the URL of a server. One with --table needs --advertise HOST:PORT.")
+                            "This API has no consumer groups. Specify the URL of a server." + " A server with --table also needs --advertise HOST:PORT.")
                     : e;
         }
     }
@@ -65,7 +65,7 @@ public final class GroupsCommand implements Runnable {
         listing.print(api.list(path(group) + "/consumers", ConsumerList.class), "consumer_id", "client_id", "host");
     }
 
-    @Command(description = "show how far a group is behind in each partition")
+    @Command(description = "show a group's lag in each partition")
     void lag(@Parameters(paramLabel = "GROUP") String group) {
         ApiClient api = connection.connect();
         List<ConsumerBacklog.Partition> lags = api.list(path(group) + "/backlog", ConsumerBacklog.class);
@@ -76,15 +76,15 @@ public final class GroupsCommand implements Runnable {
         listing.note("The group is " + PartitionRange.count(total) + " behind."
                 + (withoutCommit == 0
                         ? ""
-                        : " Partitions without a commit, whose records all count: " + withoutCommit + "."));
+                        : " Partitions without a committed offset, in which all records count as lag: " + withoutCommit + "."));
     }
 
-    @Command(description = "change the configs of a group; without a change, show them")
+    @Command(description = "change a group's configs, or show them if no change is given")
     void configure(
             @Parameters(index = "0", paramLabel = "GROUP") String group,
-            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config to set") @Nullable
                     Map<String, String> configs,
-            @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
+            @Option(names = "--reset", paramLabel = "NAME", description = "reset this config to its default") @Nullable
                     List<String> resets) {
         ApiClient api = connection.connect();
         String path = "/groups/" + ApiCall.encode(group);
@@ -101,7 +101,7 @@ public final class GroupsCommand implements Runnable {
         }
     }
 
-    @Command(description = "delete a group without members, and its offsets; its configs and ACLs stay")
+    @Command(description = "delete an inactive group and its offsets; its configs and ACLs are kept")
     void delete(@Parameters(paramLabel = "GROUP") String group) {
         connection.connect().bytes(ApiCall.delete(path(group)));
         listing.say("Deleted the group " + group + ".");

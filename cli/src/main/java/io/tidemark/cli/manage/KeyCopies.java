@@ -65,7 +65,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             try {
                 candidates = listCandidates();
             } catch (CommandFailure e) {
-                failures.add("The key can stay in the table and the dead letters. " + e.getMessage());
+                failures.add("The key may remain in the Iceberg table and the dead letters. " + e.getMessage());
                 return new Outcome(false, failures);
             }
             Consumer<Copy> guarded = copy -> attempt(copy.name(), failures, () -> action.accept(copy));
@@ -83,8 +83,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             }
             if (visited.size() == visitedBefore) {
                 if (candidates.hasHidden()) {
-                    failures.add("The key can stay in dead letters that you may not see. You need the rights to read"
-                            + " and delete for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
+                    failures.add("The key may remain in dead letters that you cannot access." + " You need read and delete permissions for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
                 }
                 failures.addAll(failedSearches);
                 failures.addAll(visitOtherTables(candidates, visited, action));
@@ -109,13 +108,12 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         List<String> failures = new ArrayList<>();
         for (String name : candidates.withTable()) {
             if (!candidates.withDeadLetters().contains(name) && DeadLetterNames.descendsFrom(name, topic)) {
-                failures.add("The key can stay in the table of the deleted topic " + name
-                        + ". Drop that table, or create that topic again. Then repeat this command.");
+                failures.add("The key may remain in the table of the deleted topic " + name + ". Drop that table, or recreate the topic. Then repeat this command.");
             } else if (isShared(name)) {
                 try {
                     action.accept(new Copy(name, Set.of(), true, origins));
                 } catch (CommandFailure e) {
-                    failures.add("The key can stay in the table of " + name + ". " + e.getMessage());
+                    failures.add("The key may remain in the table of " + name + ". " + e.getMessage());
                 }
             }
         }
@@ -147,7 +145,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             boolean hasOurs = others.removeAll(sources) || others.contains(TOO_LARGE);
             others.remove(name);
             if (hasOurs && !others.isEmpty()) {
-                throw new CommandFailure("It also has records from " + String.join(", ", others) + " there.");
+                throw new CommandFailure("That topic also has records with this key from " + String.join(", ", others) + ".");
             }
             boolean isOurs = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
             origins.values().removeIf(Set::isEmpty);
@@ -167,13 +165,13 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             copy.partitions.forEach(partition ->
                     send(copy.name, StrictJsonMapper.object().put("partition_id", partition), PartitionErasure.class));
             if (!copy.partitions.isEmpty()) {
-                report.accept("Maintenance removes the key's dead letters from " + copy.name + " too.");
+                report.accept("Maintenance will also remove the key's dead letters from " + copy.name + ".");
             }
             if (copy.hasTable) {
                 ObjectNode body = StrictJsonMapper.object().put("table", true);
                 copy.origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
                 send(copy.name, body, TableErasure.class);
-                report.accept("The table of " + copy.name + " loses " + rowsOf(copy) + " in its next runs.");
+                report.accept("The next updates of the table of " + copy.name + " will remove " + rowsOf(copy) + ".");
             }
         });
     }
@@ -199,8 +197,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             step.run();
         } catch (CommandFailure e) {
             String place = name.equals(topic) ? "the table of " + name : name;
-            leftovers.add("The key can stay in " + place + ". " + e.getMessage()
-                    + " To erase all its records there, run: " + commandFor.apply(name));
+            leftovers.add("The key may remain in " + place + ". " + e.getMessage() + " To erase all of the key's records there, run: " + commandFor.apply(name));
         }
     }
 

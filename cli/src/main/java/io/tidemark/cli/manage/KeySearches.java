@@ -75,7 +75,7 @@ final class KeySearches {
                 Optional<Page> merged = splits.next(Long.MAX_VALUE);
                 Page page = merged.orElseGet(() -> pages.fetch(request));
                 if (!page.fields().lost().isEmpty()) {
-                    throw new CommandFailure("Records were deleted meanwhile. Run the command again.");
+                    throw new CommandFailure("Records were deleted during the search. Run the command again.");
                 }
                 page.records().stream().map(Found::of).forEach(found);
                 long all = count += page.records().size();

@@ -29,12 +29,12 @@ final class Polling {
             ApiClient api, String path, Class<T> type, T paused, Function<T, Pause> pauseOf, Listing listing)
             throws InterruptedException {
         if (pauseOf.apply(paused).isCalling()) {
-            listing.warn("Waiting for the calls that have begun. That takes at most six minutes.");
+            listing.warn("Waiting for running invocations to finish. This takes at most six minutes.");
         }
         T last = until(
                 api, path, type, paused, response -> !pauseOf.apply(response).isCalling());
         if (!pauseOf.apply(last).isPaused()) {
-            throw new CommandFailure("Somebody has ended the pause meanwhile.");
+            throw new CommandFailure("Someone ended the pause while this command was waiting.");
         }
     }
 }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark queues}. */
 @Command(
         name = "queues",
-        description = "manage the queues in which workers share the records of a topic",
+        description = "manage queues, which distribute a topic's records among workers",
         addMethodSubcommands = false,
         footer = {
             "  tidemark queues create orders billing --start earliest",
@@ -67,7 +67,7 @@ public final class QueuesCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "TOPIC")
         String topic = "";
 
-        @Parameters(index = "1", paramLabel = "GROUP", description = "the group of the workers")
+        @Parameters(index = "1", paramLabel = "GROUP", description = "the workers' group")
         String group = "";
 
         String path() {
@@ -86,7 +86,7 @@ public final class QueuesCommand implements Runnable {
         list(Optional.empty());
     }
 
-    @Command(description = "list the queues of all topics (default), or of one")
+    @Command(description = "list the queues of one topic, or of all topics (default)")
     void list(@Parameters(paramLabel = "TOPIC", arity = "0..1") Optional<String> topic) {
         ApiClient api = connection.connect();
         // A topic that does not exist is an error, and no empty list.
@@ -128,12 +128,11 @@ public final class QueuesCommand implements Runnable {
         }
         long dead = queue.partitions().stream().mapToLong(QueuePartition::dead).sum();
         if (dead > 0) {
-            listing.note("Records that wait for their dead letter: " + dead
-                    + ". If they stay, the dead-letter topic refuses them, and the log of the service says why.");
+            listing.note("Records waiting to be written to the dead-letter topic: " + dead + ". If this number does not go down, that topic is rejecting them." + " See the server's or function's log for the reason.");
         }
     }
 
-    @Command(description = "create a queue, unless it exists")
+    @Command(description = "create a queue, unless it already exists")
     void create(
             @Mixin Name name,
             @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
@@ -143,14 +142,14 @@ public final class QueuesCommand implements Runnable {
                             paramLabel = "true|false",
                             arity = "1",
                             description =
-                                    "keep the records that workers give up in the topic dlq.GROUP, or for a group's further queues in a topic that begins with it (default: true)")
+                                    "write records that workers reject or repeatedly fail on to" + " the dead-letter topic dlq.GROUP." + " A group's additional queues use a topic whose name begins" + " with that (default: true)")
                     Optional<Boolean> deadLetters,
             @Option(
                             names = "--retry-backoff-ms",
                             paramLabel = "N",
                             converter = Milliseconds.class,
                             description =
-                                    "how long a released record waits, such as 30s; it doubles each time (default: 10s)")
+                                    "delay before a released record is redelivered, such as 30s;" + " it doubles with each delivery (default: 10s)")
                     Optional<Duration> retryBackoff,
             @Mixin ZoneOption times) {
         NewQueue body = new NewQueue(
@@ -164,23 +163,22 @@ public final class QueuesCommand implements Runnable {
         listing.say("Created the queue " + name.group + ". Its lag is " + queue.lag() + ".");
         long waitMs = queue.retryBackoffMs();
         if (waitMs == 0 && retryBackoff.isEmpty()) {
-            listing.warn("The group has no wait after a failure. Check its share.isolation.level too.");
+            listing.warn("The group has no retry backoff, so failed records are redelivered immediately." + " Also check its share.isolation.level.");
         }
         retryBackoff
                 .filter(wanted -> wanted.toMillis() != waitMs)
                 .ifPresent(wanted -> listing.say(
-                        "The group keeps its wait of " + waitMs + " ms. Change it with tidemark groups configure "
-                                + name.group + " tidemark.retry.backoff.ms=" + wanted.toMillis()));
+                        "The group keeps its retry backoff of " + waitMs + " ms. Change it with tidemark groups configure " + name.group + " tidemark.retry.backoff.ms=" + wanted.toMillis()));
     }
 
-    @Command(description = "take records of one partition, as a worker does; each call counts as a delivery")
+    @Command(description = "receive records from one partition, as a worker does; each call counts as a delivery attempt")
     void receive(
             @Mixin Name name,
             @Option(
                             names = {"-n", "--limit"},
                             paramLabel = "N",
                             defaultValue = "10",
-                            description = "at most so many records (default: 10)")
+                            description = "maximum number of records (default: 10)")
                     int limit,
             @Option(
                             names = "--max-wait-ms",
@@ -193,12 +191,12 @@ public final class QueuesCommand implements Runnable {
                             names = "--then",
                             paramLabel = "accept|release|reject",
                             description =
-                                    "what to do after printing (default: nothing, so they return when the lock ends)")
+                                    "how to acknowledge the records after printing them (default:" + " not at all, so they are redelivered when their lock expires)")
                     Optional<Outcome> then,
             @Option(
                             names = "--reason",
                             paramLabel = "TEXT",
-                            description = "with --then: why they have failed, for their dead letters")
+                            description = "with --then: the reason for the failure, which is stored in the dead letters")
                     Optional<String> reason) {
         ApiClient api = connection.connect();
         DeliveryQuery query = new DeliveryQuery(
@@ -221,7 +219,7 @@ public final class QueuesCommand implements Runnable {
                 "key",
                 "value");
         if (received.full()) {
-            listing.note("The queue has more records, but a partition is at its limit of held and waiting ones.");
+            listing.note("The queue has more records, but a partition has reached its limit of held and waiting records.");
         }
         if (then.isPresent() && !records.isEmpty()) {
             acknowledge(api, name, records, then.get(), reason);
@@ -241,7 +239,7 @@ public final class QueuesCommand implements Runnable {
     private static void acknowledge(
             ApiClient api, Name name, List<JsonNode> records, Outcome outcome, Optional<String> reason) {
         if (outcome == Outcome.ACCEPT && records.stream().anyMatch(record -> record.has("too_large"))) {
-            throw new CommandFailure("A record is too large for HTTP, and came without content. Nothing was accepted.");
+            throw new CommandFailure("A record is too large for HTTP, so it was delivered without its content. Nothing was accepted.");
         }
         List<AcknowledgementData> all = records.stream()
                 .map(record -> record.path("lock").asText())
@@ -254,11 +252,11 @@ public final class QueuesCommand implements Runnable {
         if (api.call(call.repeatable(), AcknowledgementResults.class)
                 .results()
                 .contains(AcknowledgementResult.LOCK_LOST)) {
-            throw new CommandFailure("The lock of some records has ended. They will be delivered again.");
+            throw new CommandFailure("The lock on some records has expired. They will be delivered again.");
         }
     }
 
-    @Command(description = "move a queue to a time; the locks of its workers end")
+    @Command(description = "move a queue to a time; this cancels its workers' locks")
     void seek(
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
@@ -273,36 +271,36 @@ public final class QueuesCommand implements Runnable {
                 listing);
     }
 
-    @Command(name = "set-function", description = "let a queue call a function, or change the settings that you name")
+    @Command(name = "set-function", description = "set the function that a queue invokes, or change individual settings")
     void setFunction(
             @Mixin Name name,
             @Option(
                             names = "--function",
                             paramLabel = "FUNCTION",
-                            description = "a Lambda function, or on a laptop a URL")
+                            description = "the ARN of a Lambda function, or a URL for a local server")
                     Optional<String> function,
             @Option(
                             names = "--concurrency",
                             paramLabel = "N",
-                            description = "the most calls at the same time (default: 10)")
+                            description = "maximum number of concurrent invocations (default: 10)")
                     Optional<Integer> concurrency,
             @Option(
                             names = "--batch-size",
                             paramLabel = "N",
-                            description = "the most records in one call (default: 10)")
+                            description = "maximum number of records per invocation (default: 10)")
                     Optional<Integer> batchSize,
             @Option(
                             names = "--decode",
                             paramLabel = "true|false",
                             arity = "1",
-                            description = "give the function JSON for keys and values that have a schema")
+                            description = "decode keys and values that have a schema, and pass them to the" + " function as JSON")
                     Optional<Boolean> decode) {
         ApiClient api = connection.connect();
         Optional<QueueFunctionData> current =
                 Optional.ofNullable(api.get(name.path(), QueueData.class).function());
         NewQueueFunction body = new NewQueueFunction(
                 function.or(() -> current.map(QueueFunctionData::function))
-                        .orElseThrow(() -> new CommandFailure("Name the function to call with --function.")),
+                        .orElseThrow(() -> new CommandFailure("Specify the function to invoke with --function.")),
                 concurrency.or(() -> current.map(QueueFunctionData::concurrency)),
                 batchSize.or(() -> current.map(QueueFunctionData::batchSize)),
                 decode.or(() -> current.map(QueueFunctionData::decode)),
@@ -311,17 +309,17 @@ public final class QueuesCommand implements Runnable {
                 api.call(ApiCall.json("PUT", name.path() + "/function", body).repeatable(), QueueData.class);
         listing.say(
                 pauseOf(queue).isPaused()
-                        ? "The function of " + name.group + " is set, and stays paused until tidemark queues resume."
-                        : "The queue " + name.group + " calls the function.");
+                        ? "The function of " + name.group + " is set, and stays paused until you run tidemark queues resume."
+                        : "The queue " + name.group + " now invokes the function.");
     }
 
-    @Command(name = "remove-function", description = "stop calling the function of a queue; the queue stays")
+    @Command(name = "remove-function", description = "stop invoking a queue's function, but keep the queue")
     void removeFunction(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path() + "/function"));
-        listing.say("The queue " + name.group + " calls no function any more.");
+        listing.say("The queue " + name.group + " no longer invokes a function.");
     }
 
-    @Command(description = "stop calling the function until resume; returns when the last call has ended")
+    @Command(description = "pause a queue's function, and wait for running invocations to finish")
     void pause(@Mixin Name name) throws InterruptedException {
         ApiClient api = connection.connect();
         Polling.untilLastCall(
@@ -329,23 +327,20 @@ public final class QueuesCommand implements Runnable {
         listing.say("Paused the function of " + name.group + ".");
     }
 
-    @Command(description = "call the function again, also if it waits after a refusal")
+    @Command(description = "resume a queue's function, even if it is backing off after a rejected invocation")
     void resume(@Mixin Name name) {
         control(connection.connect(), name, "resume");
         listing.say("Resumed the function of " + name.group + ".");
     }
 
-    @Command(description = "send the dead letters of a queue to its function again")
+    @Command(description = "send a queue's dead letters to its function again")
     void redrive(@Mixin Name name) {
         QueueData queue = control(connection.connect(), name, "redrive");
         listing.say(
                 queue.warning()
                         .orElse(
-                                "Checking " + queue.deadLetterTopic() + ". The function gets only the letters from "
-                                        + queue.topicName()
-                                        + " that no earlier redrive has sent, if there are any. tidemark queues describe shows the progress."));
-        listing.say("A redrive closes no letter. They stay open for the queue " + name.group + " of "
-                + queue.deadLetterTopic() + ", whose workers would handle them again.");
+                                "Checking " + queue.deadLetterTopic() + ". The function gets only the dead letters from " + queue.topicName() + " that no earlier redrive has sent, if there are any." + " Run tidemark queues describe to see the progress."));
+        listing.say("A redrive does not acknowledge dead letters. They remain available in the queue " + name.group + " of " + queue.deadLetterTopic() + ", whose workers would process them again.");
     }
 
     private static QueueData control(ApiClient api, Name name, String action) {
@@ -362,7 +357,7 @@ public final class QueuesCommand implements Runnable {
         return new Polling.Pause(function.state() == QueueFunctionData.State.PAUSED, function.isCalling());
     }
 
-    @Command(description = "delete a queue; the records and the dead letters stay")
+    @Command(description = "delete a queue; its records and dead letters are kept")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the queue " + name.group + ".");

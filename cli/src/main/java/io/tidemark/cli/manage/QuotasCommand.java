@@ -29,11 +29,10 @@ import picocli.CommandLine.TypeConversionException;
 /** The command {@code tidemark quotas}. */
 @Command(
         name = "quotas",
-        description = "list, set and remove the limits for the bytes that a user writes and reads",
+        description = "list, set and remove quotas, which limit how fast a user writes and reads",
         addMethodSubcommands = false,
         footer = {
-            "A quota holds for each server. The name '*' means the default: each user or client id without a quota"
-                    + " of its own gets that rate.",
+            "A quota applies to each server separately. The name '*' sets the default, which" + " applies to every user or client id that has no quota of its own.",
             "",
             "  tidemark quotas set shop --producer-byte-rate 1MB",
             "  tidemark quotas set '*' --consumer-byte-rate 5MB",
@@ -57,7 +56,7 @@ public final class QuotasCommand implements Runnable {
         @Spec(Spec.Target.MIXEE)
         CommandSpec spec;
 
-        @Parameters(paramLabel = "USER", arity = "0..1", description = "a user's name, or '*' for the default")
+        @Parameters(paramLabel = "USER", arity = "0..1", description = "a user name, or '*' for the default")
         Optional<String> user = Optional.empty();
 
         @Option(names = "--client-id", paramLabel = "ID", description = "a client id, or '*' for the default")
@@ -68,7 +67,7 @@ public final class QuotasCommand implements Runnable {
             if ((name.isEmpty() && clientId.isEmpty())
                     || List.of(name, clientId).contains(Optional.of(""))) {
                 throw new ParameterException(
-                        spec.commandLine(), "give a user, --client-id, or both. '*' means the default");
+                        spec.commandLine(), "specify a user, --client-id, or both. '*' means the default");
             }
             return JsonNodeFactory.instance
                     .objectNode()
@@ -98,25 +97,25 @@ public final class QuotasCommand implements Runnable {
         print(all(connection.connect()));
     }
 
-    @Command(description = "set one rate or both, and show the quota")
+    @Command(description = "set one or both rates, and show the quota")
     void set(
             @Mixin Entity entity,
             @Option(
                             names = "--producer-byte-rate",
                             paramLabel = "BYTES",
                             converter = Rate.class,
-                            description = "bytes written in a second")
+                            description = "maximum bytes written per second")
                     Optional<Long> producer,
             @Option(
                             names = "--consumer-byte-rate",
                             paramLabel = "BYTES",
                             converter = Rate.class,
-                            description = "bytes read in a second")
+                            description = "maximum bytes read per second")
                     Optional<Long> consumer) {
         ObjectNode body = entity.json();
         if (producer.isEmpty() && consumer.isEmpty()) {
             throw new ParameterException(
-                    entity.spec.commandLine(), "give --producer-byte-rate, --consumer-byte-rate, or both");
+                    entity.spec.commandLine(), "specify --producer-byte-rate, --consumer-byte-rate, or both");
         }
         producer.ifPresent(rate -> body.put(PRODUCER, rate));
         consumer.ifPresent(rate -> body.put(CONSUMER, rate));
@@ -125,7 +124,7 @@ public final class QuotasCommand implements Runnable {
         find(api, body).ifPresentOrElse(this::print, () -> listing.say("Set the quota."));
     }
 
-    @Command(description = "remove both rates of a quota, or one")
+    @Command(description = "remove a quota, or one of its rates")
     void remove(
             @Mixin Entity entity,
             @Option(names = "--producer-byte-rate", description = "remove only this rate") boolean producer,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 final class SeekOptions {
     private static final List<Consent> SKIP = List.of(Consent.SKIP_RECORDS);
 
-    @Option(names = "--dry-run", description = "only print what would be skipped and read again")
+    @Option(names = "--dry-run", description = "show how many records would be skipped and read again, without changing anything")
     boolean dryRun;
 
     @Mixin

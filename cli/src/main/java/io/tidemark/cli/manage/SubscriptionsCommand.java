@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark subscriptions}. */
 @Command(
         name = "subscriptions",
-        description = "manage the subscriptions that call a function with new records",
+        description = "manage subscriptions, which invoke a function with new records",
         addMethodSubcommands = false,
         footer = {
             "  tidemark subscriptions create orders billing --function http://127.0.0.1:9000",
@@ -72,34 +72,34 @@ public final class SubscriptionsCommand implements Runnable {
 
     /** The settings that can change. */
     static final class Settings {
-        @Option(names = "--function", paramLabel = "FUNCTION", description = "a Lambda function, or on a laptop a URL")
+        @Option(names = "--function", paramLabel = "FUNCTION", description = "the ARN of a Lambda function, or a URL for a local server")
         Optional<String> function = Optional.empty();
 
-        @Option(names = "--batch-size", paramLabel = "N", description = "the most records in one call")
+        @Option(names = "--batch-size", paramLabel = "N", description = "maximum number of records per invocation")
         Optional<Integer> batchSize = Optional.empty();
 
-        @Option(names = "--tries", paramLabel = "N", description = "how often a failing record is tried")
+        @Option(names = "--tries", paramLabel = "N", description = "maximum number of attempts for a failing record")
         Optional<Integer> tries = Optional.empty();
 
         @Option(
                 names = "--dead-letters",
                 paramLabel = "true|false",
                 arity = "1",
-                description = "keep records that failed too often in a topic")
+                description = "write records that fail every attempt to a dead-letter topic")
         Optional<Boolean> deadLetters = Optional.empty();
 
         @Option(
                 names = "--decode",
                 paramLabel = "true|false",
                 arity = "1",
-                description = "give the function JSON for keys and values that have a schema")
+                description = "decode keys and values that have a schema, and pass them to the function as JSON")
         Optional<Boolean> decode = Optional.empty();
 
         @Option(
                 names = "--filters",
                 paramLabel = "JSON",
                 description =
-                        "send only records that match one of these patterns of Lambda's event filters; [] for all")
+                        "deliver only records that match one of these Lambda event filter" + " patterns; [] delivers all records")
         Optional<String> filters = Optional.empty();
 
         @Option(
@@ -113,7 +113,7 @@ public final class SubscriptionsCommand implements Runnable {
         SubscriptionSettings over(Optional<SubscriptionData> current, Optional<String> start) {
             return new SubscriptionSettings(
                     function.or(() -> current.map(SubscriptionData::function))
-                            .orElseThrow(() -> new CommandFailure("Name the function to call with --function.")),
+                            .orElseThrow(() -> new CommandFailure("Specify the function to invoke with --function.")),
                     start,
                     batchSize.or(() -> current.map(SubscriptionData::batchSize)),
                     tries.or(() -> current.map(SubscriptionData::tries)),
@@ -140,7 +140,7 @@ public final class SubscriptionsCommand implements Runnable {
         list(Optional.empty());
     }
 
-    @Command(description = "list the subscriptions of all topics (default), or of one")
+    @Command(description = "list the subscriptions of one topic, or of all topics (default)")
     void list(@Parameters(paramLabel = "TOPIC", arity = "0..1") Optional<String> topic) {
         ApiClient api = connection.connect();
         List<String> topics = topic.map(List::of)
@@ -165,13 +165,13 @@ public final class SubscriptionsCommand implements Runnable {
         subscription
                 .redrive()
                 .filter(redrive -> redrive.state() == SubscriptionState.WAITING)
-                .ifPresent(redrive -> listing.note(names + "Its redrive waits: " + redrive.lastError()));
+                .ifPresent(redrive -> listing.note(names + "Its redrive is waiting: " + redrive.lastError()));
     }
 
     private void noteDeadLetters(SubscriptionData subscription) {
         long pending = subscription.pendingDeadLetters().orElse(0L);
         if (pending > 0) {
-            listing.note("Dead letters that are not redriven yet: " + pending);
+            listing.note("Dead letters that have not been redriven yet: " + pending);
         }
         subscription
                 .redrive()
@@ -183,8 +183,7 @@ public final class SubscriptionsCommand implements Runnable {
         long offsets =
                 subscription.replay().map(SubscriptionData.Replay::heldBack).orElse(0L);
         if (offsets > 0) {
-            listing.warn("The replay waits for an open transaction, and then also sends the records that it holds"
-                    + " back. Offsets that are held back: " + offsets + ".");
+            listing.warn("The replay is waiting for an open transaction, and will then also send the records" + " that the transaction holds back. Offsets that are held back: " + offsets + ".");
         }
     }
 
@@ -235,8 +234,7 @@ public final class SubscriptionsCommand implements Runnable {
         ApiClient api = connection.connect();
         if (api.exists(name.path())) {
             throw new CommandFailure(
-                    "The subscription " + name.name + " exists. Change it with tidemark subscriptions configure"
-                            + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
+                    "The subscription " + name.name + " already exists. Change it with tidemark subscriptions configure" + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
         }
         api.bytes(ApiCall.json("PUT", name.path(), body).repeatable());
         listing.say("Created the subscription " + name.name + ".");
@@ -266,7 +264,7 @@ public final class SubscriptionsCommand implements Runnable {
                 listing);
     }
 
-    @Command(description = "stop calling the function; returns when the last call has ended")
+    @Command(description = "pause a subscription, and wait for running invocations to finish")
     void pause(@Mixin Name name) throws InterruptedException {
         ApiClient api = connection.connect();
         Polling.untilLastCall(
@@ -279,7 +277,7 @@ public final class SubscriptionsCommand implements Runnable {
         listing.say("Paused the subscription " + name.name + ".");
     }
 
-    @Command(description = "call the function again")
+    @Command(description = "resume a paused subscription")
     void resume(@Mixin Name name) {
         act(name, "resume", "Resumed");
     }
@@ -289,21 +287,20 @@ public final class SubscriptionsCommand implements Runnable {
         act(name, "redrive", "Sending the dead letters of");
     }
 
-    @Command(description = "send the records of a time range to the function again, while new records go on")
+    @Command(description = "send the records in a time range to the function again, while new records continue to be delivered")
     void replay(
             @Mixin Name name,
             @Mixin ReplayOptions selection,
             @Option(
                             names = "--wait",
-                            description = "return when the replay has ended; fail if it has left a record out")
+                            description = "wait for the replay to finish, and fail if any record was not delivered")
                     boolean waits)
             throws InterruptedException {
         Map<String, String> fields = selection.fields();
         ApiClient api = connection.connect();
         RecordCount count = selection.count(api, name.topic, fields);
         if (count.records() == 0 && !count.isHeldBack()) {
-            throw new CommandFailure("No record from " + fields.get("from") + " to " + fields.getOrDefault("to", "now")
-                    + " is selected. Nothing was replayed.");
+            throw new CommandFailure("There are no matching records from " + fields.get("from") + " to " + fields.getOrDefault("to", "now") + ". Nothing was replayed.");
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         fields.forEach((field, text) ->
@@ -341,25 +338,22 @@ public final class SubscriptionsCommand implements Runnable {
         long deadLetters = sum(done, SubscriptionProgress::deadLetters);
         long skipped = sum(done, SubscriptionProgress::skipped);
         if (deadLetters + skipped > 0) {
-            throw new CommandFailure("The replay has ended, but has left records out. New dead letters in "
-                    + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + deadLetters
-                    + ". Offsets that were deleted first: " + skipped + ".");
+            throw new CommandFailure("The replay has finished, but some records were not delivered. New dead letters in " + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + deadLetters + ". Offsets that were deleted before delivery: " + skipped + ".");
         }
         long handled = done.replay().orElseThrow().handled();
         if (handled == 0) {
             throw new CommandFailure(
-                    "The replay has sent no record. The filters of " + owner.name + " or an erasure left all out.");
+                    "The replay sent no records. All of them were excluded by the filters of " + owner.name + ", or by an erasure.");
         }
         listing.say("The replay is done. The function has handled " + PartitionRange.count(handled) + ".");
     }
 
-    @Command(description = "delete a subscription with its redrive and its replay; its dead letters stay")
+    @Command(description = "delete a subscription, including its redrive and replay; its dead letters are kept")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
         if (!DeadLetterNames.isForSubscription(name.topic) && !name.name.endsWith("-replay")) {
-            listing.summarize("Its dead letters, if any, stay in the topic "
-                    + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
+            listing.summarize("Its dead letters, if any, are kept in the topic " + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
         }
     }
 

@@ -43,8 +43,7 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TablesCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    private static final String WHO_COPIES = "A local server copies at each maintenance run. On AWS, a function does"
-            + " it, if the Terraform module has the input \"tables\".";
+    private static final String WHO_COPIES = "A local server updates tables during each maintenance run." + " On AWS, a function updates them, if the Terraform module's \"tables\" input is set.";
 
     @Mixin
     Listing listing;
@@ -81,13 +80,10 @@ public final class TablesCommand implements Runnable {
         listing.note("");
         int held = table.heldPartitions();
         if (held > 0) {
-            listing.note("Data is held: retention or compaction waits for this table in " + held
-                    + (held == 1 ? " partition" : " partitions") + ", at most for " + TopicConfig.TABLE_MAX_HOLD_MS
-                    + ".");
+            listing.note("Data is held: retention or compaction is waiting for this table in " + held + (held == 1 ? " partition" : " partitions") + ", for at most " + TopicConfig.TABLE_MAX_HOLD_MS + ".");
         }
         if (!refused(table).isEmpty()) {
-            listing.note("Spark refuses these columns: " + refused(table) + ". "
-                    + (table.repairing()
+            listing.note("Spark cannot read these columns: " + refused(table) + ". " + (table.repairing()
                             ? "A repair is replacing them."
                             : "To replace them: tidemark tables repair " + topic));
         }
@@ -95,18 +91,16 @@ public final class TablesCommand implements Runnable {
         if (!table.lastError().isEmpty()) {
             listing.note("Last error: " + table.lastError());
         }
-        listing.note(exists(table) ? howToOpen(table) : "The table is not created yet. " + WHO_COPIES);
+        listing.note(exists(table) ? howToOpen(table) : "The table has not been created yet. " + WHO_COPIES);
     }
 
-    @Command(description = "start to copy a topic, or add columns")
+    @Command(description = "start copying a topic into its table, or add columns")
     void enable(
             @Parameters(paramLabel = "TOPIC") String topic,
             @Option(
                             names = "--columns",
                             paramLabel = "COLUMNS",
-                            description = "all typed columns, each as NAME TYPE [/PATH], with commas between them."
-                                    + " Types: string, long, double, decimal(P,S), boolean, timestamp,"
-                                    + " timestamp(ZONE)")
+                            description = "the complete list of typed columns, each as NAME TYPE [/PATH]," + " separated by commas. Types: string, long, double, decimal(P,S)," + " boolean, timestamp, timestamp(ZONE)")
                     Optional<String> columns,
             @Option(
                             names = "--from-schema",
@@ -119,12 +113,12 @@ public final class TablesCommand implements Runnable {
             configs.put(TopicConfig.TABLE_SCHEMA, "true");
         }
         connection.connect().bytes(new ConfigChanges(configs, List.of()).callFor(ApiCall.topicPath(topic)));
-        listing.say("Enabled the table of " + topic + ". The next run copies its records.");
+        listing.say("Enabled the table of " + topic + ". The next table update copies its records.");
     }
 
     @Command(
             description =
-                    "stop copying, and keep the rows; asks if retention or compaction can then delete records that the table lacks")
+                    "stop copying, but keep the rows; asks for confirmation if retention or" + " compaction could then delete records that have not been copied")
     void pause(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         api.bytes(ApiCall.get(path(topic))); // fails if there is no table
@@ -135,7 +129,7 @@ public final class TablesCommand implements Runnable {
                 .run(confirmation);
     }
 
-    @Command(name = "wait", description = "wait until a table has the records that its topic has now")
+    @Command(name = "wait", description = "wait until a table has all records that are currently in its topic")
     void await(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Patience patience) throws InterruptedException {
         Duration timeout = patience.timeout;
         ApiClient api = connection.connect();
@@ -145,7 +139,7 @@ public final class TablesCommand implements Runnable {
         while (!exists(table) || !hasReached(table, goal)) {
             if (table.state() != TableData.State.ACTIVE) {
                 throw new CommandFailure(
-                        ("Nothing is copied, because the table is " + table.state() + ". " + table.lastError())
+                        ("Nothing is being copied, because the table is " + table.state() + ". " + table.lastError())
                                 .strip());
             }
             if (Instant.now().isAfter(end)) {
@@ -159,19 +153,19 @@ public final class TablesCommand implements Runnable {
             }
         }
         if (!table.lastError().isEmpty()) {
-            throw new CommandFailure("The table has caught up, but its last run has failed: " + table.lastError());
+            throw new CommandFailure("The table has caught up, but its last update failed: " + table.lastError());
         }
         long missed = table.missedOffsets();
         String content = missed == 0
                 ? "The table has all records. "
-                : "The table has caught up. Offsets that were deleted before a run copied them: " + missed + ". ";
+                : "The table has caught up. Offsets that were deleted before they were copied: " + missed + ". ";
         listing.say(content + rowsWithError(table).map(note -> note + " ").orElse("") + howToOpen(table));
     }
 
     private static Optional<String> rowsWithError(TableData table) {
         return Optional.of(table.rowsWithError())
                 .filter(rows -> rows > 0)
-                .map(rows -> "Rows with a value that does not fit: " + rows + ". The column kafka_error says why.");
+                .map(rows -> "Rows with a value that does not match its column's type: " + rows + ". See the kafka_error column for the reason.");
     }
 
     /** There are no offsets if a partition cannot be read. */
@@ -185,7 +179,7 @@ public final class TablesCommand implements Runnable {
                 && IntStream.range(0, goal.size()).allMatch(partition -> next.get(partition) >= goal.get(partition));
     }
 
-    @Command(description = "replace the columns that Spark refuses, and keep their values")
+    @Command(description = "replace the columns that Spark cannot read, and keep their values")
     void repair(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Patience patience) throws InterruptedException {
         ApiClient api = connection.connect();
         Instant end = Instant.now().plus(patience.timeout);
@@ -195,17 +189,16 @@ public final class TablesCommand implements Runnable {
         while (table.repairing()) {
             if (Instant.now().isAfter(end)) {
                 throw new CommandFailure(
-                        "The repair is not finished after " + patience.timeout.toSeconds() + " s. Runs go on with it. "
-                                + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
+                        "The repair has not finished after " + patience.timeout.toSeconds() + " s. It continues in the next table updates. " + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
             table = api.get(path(topic), TableData.class);
         }
         sayNewNames(before, table);
         if (!refused(table).isEmpty()) {
-            throw new CommandFailure(("Spark still refuses " + refused(table) + ". " + table.lastError()).strip());
+            throw new CommandFailure(("Spark still cannot read " + refused(table) + ". " + table.lastError()).strip());
         }
-        listing.say("The table of " + topic + " has no column that Spark refuses.");
+        listing.say("Spark can read all columns in the table of " + topic + ".");
     }
 
     /** A reserved name gets an underscore, and a number if another column has that name. */
@@ -227,11 +220,11 @@ public final class TablesCommand implements Runnable {
                 .collect(Collectors.joining(", "));
     }
 
-    @Command(description = "delete a table with all its rows; the topic and its configs stay")
+    @Command(description = "delete a table and all its rows; the topic and its configs are kept")
     void drop(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         confirmation.require(() -> "Delete the table of " + topic + " with all its rows?");
         connection.connect().bytes(ApiCall.delete(path(topic)));
-        listing.say("Dropped the table of " + topic + ". The next run deletes its files.");
+        listing.say("Dropped the table of " + topic + ". The next table update deletes its files.");
     }
 
     private static String path(String topic) {
@@ -253,7 +246,7 @@ public final class TablesCommand implements Runnable {
                 paramLabel = "SECONDS",
                 defaultValue = "900",
                 converter = Timeout.class,
-                description = "fail after this time, such as 90 or 5m (default 900)")
+                description = "how long to wait before failing, such as 90 or 5m (default 900)")
         Duration timeout;
     }
 

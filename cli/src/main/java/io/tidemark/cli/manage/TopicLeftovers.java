@@ -35,48 +35,45 @@ final class TopicLeftovers {
 
     static List<String> table(String topic, ApiClient api) {
         return unlessRefused(
-                "Its table stays, if it has one.",
+                "Its Iceberg table is kept, if it has one.",
                 () -> api.find(ApiCall.topicPath(topic) + "/table", TableData.class).stream()
                         .filter(table -> table.state() != TableData.State.DROPPING)
                         .map(table ->
-                                "Its table stays, with all rows. `tidemark tables drop " + topic + "` deletes it.")
+                                "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic + "` deletes it.")
                         .toList());
     }
 
     private static List<String> deadLetters(
             String topic, ApiClient api, String owners, Supplier<Stream<String>> names) {
         return unlessRefused(
-                "The dead letters of its " + owners + " stay, if it has any.",
+                "The dead letters of its " + owners + " are kept, if it has any.",
                 () -> names.get()
                         .distinct()
                         .filter(letters -> !letters.equals(topic) && api.exists(ApiCall.topicPath(letters)))
-                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
+                        .map(letters -> "The dead-letter topic " + letters + " is kept.")
                         .toList());
     }
 
     /** A function that never gets the tombstone keeps its own copy of the records. */
     static List<String> filtersAgainstTombstones(String topic, ApiClient api) {
         return unlessRefused(
-                "A subscription with filters gets that record only if one of its patterns matches.",
+                "A subscription with filters receives the tombstone only if one of its patterns matches.",
                 () -> api.subscriptions(topic).stream()
                         .filter(found -> found.replay().isEmpty()
                                 && !found.filters().isEmpty()
                                 && found.filters().stream()
                                         .map(Object::toString)
                                         .noneMatch(TOMBSTONES::equals))
-                        .map(found -> "The subscription "
-                                + found.subscriptionName()
-                                + " has filters, which can leave that record out. If its function must get it, first add the pattern "
-                                + TOMBSTONES + " to them.")
+                        .map(found -> "The subscription " + found.subscriptionName() + " has filters that may exclude the tombstone." + " If its function must receive it, first add the pattern " + TOMBSTONES + " to them.")
                         .toList());
     }
 
     private static List<String> subjects(String topic, RegistryClient registry) {
         return unlessRefused(
-                "Its schemas stay, if it has any.",
+                "Its schemas are kept, if it has any.",
                 () -> Stream.of(topic + "-key", topic + "-value")
                         .filter(subject -> !registry.versions(subject, false).isEmpty())
-                        .map(subject -> "The subject " + subject + " stays, with its schemas.")
+                        .map(subject -> "The subject " + subject + " is kept, with its schemas.")
                         .toList());
     }
 

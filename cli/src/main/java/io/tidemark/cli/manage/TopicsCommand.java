@@ -57,7 +57,7 @@ public final class TopicsCommand implements Runnable {
     @Command(description = "show the partitions and configs of a topic")
     void describe(
             @Parameters(paramLabel = "TOPIC") String topic,
-            @Option(names = "--all", description = "also show configs that have their default") boolean all) {
+            @Option(names = "--all", description = "also show configs that have their default value") boolean all) {
         ApiClient api = connection.connect();
         List<PartitionData> partitions = api.partitions(topic);
         listing.print(
@@ -124,7 +124,7 @@ public final class TopicsCommand implements Runnable {
     @Command(description = "create a topic")
     void create(
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
-            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config to set") @Nullable
                     Map<String, String> configs,
             @Option(
                             names = {"-p", "--partitions"},
@@ -134,7 +134,7 @@ public final class TopicsCommand implements Runnable {
             @Option(
                             names = {"-c", "--topic-config"},
                             paramLabel = "NAME=VALUE",
-                            description = "a config, as in rpk; may be repeated")
+                            description = "a config to set, as in rpk; may be repeated")
                     @Nullable
                     Map<String, String> options) {
         Map<String, String> values = new LinkedHashMap<>(
@@ -142,7 +142,7 @@ public final class TopicsCommand implements Runnable {
         values.putAll(ConfigChanges.of(configs, List.of(), listing).values());
         ApiClient api = connection.connect();
         if (!api.createTopic(topic, partitions, values)) {
-            throw new CommandFailure("The topic " + topic + " exists. Change it with tidemark topics configure.");
+            throw new CommandFailure("The topic " + topic + " already exists. Change it with tidemark topics configure.");
         }
         listing.say("Created the topic " + topic + ". Its retention is " + retentionOf(api, topic) + ".");
     }
@@ -158,22 +158,22 @@ public final class TopicsCommand implements Runnable {
 
     @Command(
             description =
-                    "change the configs of a topic, or add partitions; if that can delete data or move keys, it asks, and a script needs --yes")
+                    "change a topic's configs, or add partitions." + " A change that can delete data or move keys requires confirmation, or --yes" + " in a script")
     void configure(
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
-            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config to set") @Nullable
                     Map<String, String> configs,
-            @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
+            @Option(names = "--reset", paramLabel = "NAME", description = "reset this config to its default") @Nullable
                     List<String> resets,
             @Option(
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
-                            description = "the new, higher number of partitions; keys then go to other partitions")
+                            description = "increase the number of partitions to N; keys then map to different partitions")
                     Optional<Integer> partitions,
             @Mixin Confirmation confirmation) {
         ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty() && partitions.isEmpty()) {
-            throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
+            throw new CommandFailure("Specify a config such as retention.ms=-1, or use --reset or --partitions.");
         }
         ConsentedChanges consented = new ConsentedChanges(connection.connect(), topic);
         if (!changes.isEmpty()) {
@@ -189,8 +189,7 @@ public final class TopicsCommand implements Runnable {
     }
 
     @Command(
-            description = "delete a topic with its records, subscriptions and the offsets of groups;"
-                    + " its table, dead letters, schemas and ACLs stay")
+            description = "delete a topic with its records, subscriptions and committed offsets; its Iceberg" + " table, dead letters, schemas and ACLs are kept")
     void delete(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         confirmation.require(() -> {

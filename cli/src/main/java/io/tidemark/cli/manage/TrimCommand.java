@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
         name = "trim",
         description = "delete the records before a time or an offset",
         footer = {
-            "A partition keeps its first record at or after the time, and all that were written after that one.",
-            "If older records remain for that reason, the command counts them, and exits with status 1.",
+            "Each partition keeps its first record at or after the time, and every record that was" + " written after it.",
+            "If older records remain as a result, the command counts them and exits with status 1.",
             "",
             "  tidemark topics trim orders --before -30d --dry-run",
             "  tidemark topics trim orders --before-offset 5000 --partition 2"
@@ -53,14 +53,14 @@ final class TrimCommand implements Runnable {
     @Option(
             names = "--before",
             paramLabel = "TIME",
-            description = "the first time that stays, such as " + TypedTimes.EXAMPLES)
+            description = "delete the records before this time, such as " + TypedTimes.EXAMPLES)
     Optional<String> before = Optional.empty();
 
     @Option(
             names = {"-o", "--offset", "--before-offset"},
             paramLabel = "N",
             converter = TypedOffset.Converter.class,
-            description = "the first offset that stays, or end to delete all records")
+            description = "the first offset to keep, or end to delete all records")
     Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
@@ -69,7 +69,7 @@ final class TrimCommand implements Runnable {
             description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
-    @Option(names = "--dry-run", description = "only print what would be deleted")
+    @Option(names = "--dry-run", description = "show what would be deleted, without deleting it")
     boolean dryRun;
 
     @Mixin
@@ -103,7 +103,7 @@ final class TrimCommand implements Runnable {
     @Override
     public void run() {
         if (before.isPresent() == offset.isPresent()) {
-            throw new ParameterException(spec.commandLine(), "give either --before or --before-offset");
+            throw new ParameterException(spec.commandLine(), "specify either --before or --before-offset");
         }
         Optional<Instant> time = before.map(text -> times.parseCut("--before", text));
         ApiClient api = topics.connection.connect();
@@ -126,8 +126,7 @@ final class TrimCommand implements Runnable {
             String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
             if (isAheadOfTable(api, cuts)) {
                 confirmation.requireConsent(
-                        "The table has not copied all of these records. To keep their rows, enable it if it is paused, and run: tidemark tables wait "
-                                + topic + ".",
+                        "Not all of these records have been copied to the Iceberg table." + " To keep them as rows, enable the table if it is paused, and run:" + " tidemark tables wait " + topic + ".",
                         question);
             } else if (time.filter(Instant.now()::isBefore).isPresent()) {
                 confirmation.requireConsent("The time " + time.orElseThrow() + " is in the future.", question);
@@ -167,9 +166,7 @@ final class TrimCommand implements Runnable {
         if (remaining > 0) {
             String amount = PartitionRange.count(remaining) + " from before " + before.orElseThrow();
             throw new CommandFailure((dryRun ? "The topic would keep at least " : "The topic still has ") + amount
-                    + ". A trim deletes only the beginning of a partition, and stops at its first record from that time"
-                    + " or later. Older records that were written after that one stay. To delete them too, give a"
-                    + " later time or --before-offset, which also deletes the newer records in between.");
+                    + ". A trim deletes only the beginning of a partition, and stops at its first" + " record from that time or later. Older records that were written after that" + " one are kept. To delete them too, specify a later time or --before-offset," + " which also deletes the newer records in between.");
         }
     }
 

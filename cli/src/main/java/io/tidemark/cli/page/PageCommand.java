@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark page}. It returns when the page is ready, whose threads then go on. */
 @Command(
         name = "page",
-        description = "serve the web page on this machine, for a deployment without a server",
+        description = "serve the web UI on this machine, for a deployment without a server",
         footer = {
-            "The page acts with your credentials. Keep the printed address to yourself: its token is the key to them.",
+            "The web UI uses your credentials. Do not share the printed URL, because its token" + " gives access to them.",
             "",
             "  tidemark page --url https://abc123.execute-api.eu-central-1.amazonaws.com"
         })
@@ -25,7 +25,7 @@ public final class PageCommand implements Runnable {
     @Spec
     CommandSpec spec;
 
-    @Option(names = "--port", paramLabel = "N", description = "the port on 127.0.0.1 (default: a free one)")
+    @Option(names = "--port", paramLabel = "N", description = "the port to listen on at 127.0.0.1 (default: a free port)")
     int port;
 
     @Mixin
@@ -43,8 +43,7 @@ public final class PageCommand implements Runnable {
                     .println(
                             "The page is ready at " + PageRelay.start(api, port).address());
         } catch (IOException e) {
-            throw new CommandFailure("The port " + port + " cannot be opened: " + e.getMessage()
-                    + ". Leave out --port to get a free one.");
+            throw new CommandFailure("The port " + port + " cannot be opened: " + e.getMessage() + ". Omit --port to use a free port.");
         }
     }
 }

@@ -149,14 +149,14 @@ public final class PageRelay implements AutoCloseable {
         if (!Optional.ofNullable(headers.getFirst("Origin"))
                 .orElse("http://" + host)
                 .equals("http://" + host)) {
-            throw new HttpErrorException(new HttpError(40300, "Pages of other sites must not use this port."));
+            throw new HttpErrorException(new HttpError(40300, "Requests from other origins are not allowed."));
         }
     }
 
     private void requireToken(String prefix, @Nullable String given) {
         if (given == null || !MessageDigest.isEqual((prefix + token).getBytes(UTF_8), given.getBytes(UTF_8))) {
             throw new HttpErrorException(new HttpError(
-                    40300, "The token is missing or old. Open the address that \"tidemark page\" has printed."));
+                    40300, "The token is missing or no longer valid. Open the URL that \"tidemark page\" printed."));
         }
     }
 

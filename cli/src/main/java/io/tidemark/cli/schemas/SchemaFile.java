@@ -41,20 +41,19 @@ final class SchemaFile {
             paramLabel = "SUBJECT",
             required = true,
             description =
-                    "TOPIC-value for the values of a topic, TOPIC-key for its keys, or any name for a shared type")
+                    "TOPIC-value for a topic's values, TOPIC-key for its keys, or any name for a" + " shared type")
     String subject;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
-            description = "avro, protobuf, or json for JSON Schema (default: by the file's extension)")
+            description = "avro, protobuf, or json for JSON Schema (default: based on the file extension)")
     Optional<SchemaType> type = Optional.empty();
 
     @Option(
             names = "--reference",
             paramLabel = "NAME=SUBJECT[:VERSION]",
-            description = "a registered schema that this one uses. NAME is the Avro type, the Protobuf import or the"
-                    + " $ref. Repeat it for each")
+            description = "a registered schema that this one refers to." + " NAME is the Avro type, the Protobuf import or the $ref. May be repeated")
     List<String> references = new ArrayList<>();
 
     /** Returns the body of a request to the registry. */
@@ -106,10 +105,10 @@ final class SchemaFile {
             byte[] bytes = input.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
             if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
                 throw new CommandFailure(
-                        file + " is too large: a schema has at most " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
+                        file + " is too large: the maximum size of a schema is " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
             }
             return StrictUtf8Codec.decode(bytes)
-                    .orElseThrow(() -> new CommandFailure(file + " is not text in UTF-8. Save it in that encoding."));
+                    .orElseThrow(() -> new CommandFailure(file + " is not valid UTF-8. Save it as UTF-8."));
         } catch (NoSuchFileException e) {
             throw new CommandFailure("There is no file " + file + ".");
         } catch (IOException e) {

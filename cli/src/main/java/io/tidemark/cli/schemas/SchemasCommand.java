@@ -108,14 +108,14 @@ public final class SchemasCommand implements Runnable {
                 : JsonText.read(text).toPrettyString();
     }
 
-    @Command(description = "add a schema as the next version of a subject, unless the subject has it")
+    @Command(description = "register a schema as the next version of a subject, unless it is already registered there")
     void register(@Mixin SchemaFile schema) {
         ObjectNode body = schema.toJson();
         listing.print(
                 List.of(connection.connectToRegistry().register(schema.subject, body)), "subject", "version", "id");
     }
 
-    @Command(description = "test whether a subject would accept a schema; exit with status 1 if not")
+    @Command(description = "test whether a schema is compatible with a subject; exit with status 1 if it is not")
     void check(@Mixin SchemaFile schema) {
         String path = "/compatibility" + RegistryClient.subjectPath(schema.subject) + "/versions?verbose=true";
         ApiCall call = ApiCall.json("POST", path, schema.toJson()).repeatable();
@@ -132,13 +132,13 @@ public final class SchemasCommand implements Runnable {
                         : schema.file + " is compatible with " + schema.subject + ".");
     }
 
-    @Command(description = "show or change the compatibility and the mode of a subject, or of the whole registry")
+    @Command(description = "show or change the compatibility level and mode of a subject, or of the whole registry")
     void configure(
             @Parameters(paramLabel = "SUBJECT", arity = "0..1") Optional<String> subject,
             @Option(
                             names = "--compatibility",
                             paramLabel = "LEVEL",
-                            description = "none, backward, forward or full; the last three also with _transitive")
+                            description = "none, backward, forward, full, backward_transitive," + " forward_transitive or full_transitive")
                     Optional<Level> level,
             @Option(
                             names = "--policy",
@@ -182,7 +182,7 @@ public final class SchemasCommand implements Runnable {
         listing.printTrees(List.of(row), "compatibility", "policy", "mode");
     }
 
-    @Command(description = "delete a subject or one version; its records can still be decoded, and its ACLs stay")
+    @Command(description = "delete a subject or one version; its records can still be decoded, and its ACLs are kept")
     void delete(
             @Parameters(paramLabel = "SUBJECT") String subject,
             @Option(
@@ -192,7 +192,7 @@ public final class SchemasCommand implements Runnable {
                     Optional<String> version,
             @Option(
                             names = "--permanent",
-                            description = "also remove it from the soft-deleted ones, and a subject's config")
+                            description = "delete permanently instead of soft-deleting; this also removes a" + " subject's config")
                     boolean permanent) {
         RegistryClient registry = connection.connectToRegistry();
         // After the first step, "latest" would mean another version.
@@ -208,24 +208,23 @@ public final class SchemasCommand implements Runnable {
             listing.say("Deleted " + what + " permanently.");
         } else {
             listing.say(
-                    wasLive ? "Soft-deleted " + what + "." : "Nothing to do: " + what + " is soft-deleted already.");
+                    wasLive ? "Soft-deleted " + what + "." : "Nothing to do: " + what + " is already soft-deleted.");
         }
     }
 
-    @Command(name = "import", description = "copy another registry with its ids; repeat it to copy what is new")
+    @Command(name = "import", description = "copy all schemas from another registry, keeping their ids; run it again to copy new ones")
     void importRegistry(
-            @Parameters(paramLabel = "URL", description = "the other registry") String url,
+            @Parameters(paramLabel = "URL", description = "the URL of the source registry") String url,
             @Option(
                             names = "--source-user",
                             paramLabel = "NAME",
                             description =
-                                    "log in there as this user or API key. The password comes from"
-                                            + " TIDEMARK_SOURCE_PASSWORD, or you are asked. A token belongs into TIDEMARK_SOURCE_TOKEN")
+                                    "the user or API key for the source registry." + " The password is read from TIDEMARK_SOURCE_PASSWORD, or from" + " a prompt. To use a token instead, set TIDEMARK_SOURCE_TOKEN")
                     Optional<String> user,
             @Option(
                             names = "--source-ca",
                             paramLabel = "FILE",
-                            description = "trust only the certificates in this PEM file there")
+                            description = "for the source registry, trust only the certificates in this PEM file")
                     Optional<Path> ca) {
         RegistryImport.Result result =
                 new RegistryImport(RegistryClient.ofSource(url, user, ca), connection.connectToRegistry()).run();

@@ -34,7 +34,7 @@ public final class StorageOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
             converter = Directory.class,
-            description = "directory of the data, for one process at a time (default ./.tidemark)")
+            description = "the data directory, which only one process can use at a time (default ./.tidemark)")
     Path data = StorageBackend.DEFAULT_DIRECTORY;
 
     @Option(
@@ -84,7 +84,7 @@ public final class StorageOptions {
     public StorageBackend locationOfOtherTable(String name) {
         if (table.isEmpty() || table.get().equals(name)) {
             throw new ParameterException(
-                    command.commandLine(), "--from-table needs --table with another table, and --bucket");
+                    command.commandLine(), "--from-table requires --bucket, and a different table in --table");
         }
         return onAws(name, bucket.orElseThrow());
     }

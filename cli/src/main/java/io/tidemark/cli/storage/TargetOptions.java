@@ -20,29 +20,29 @@ public final class TargetOptions {
             names = "--to-data",
             paramLabel = "DIR",
             converter = StorageOptions.Directory.class,
-            description = "the directory that gets the copy")
+            description = "the target data directory")
     Optional<Path> data = Optional.empty();
 
     @Option(
             names = "--to-table",
             paramLabel = "TABLE",
-            description = "the DynamoDB table that gets the copy, instead of --to-data")
+            description = "the target DynamoDB table, instead of --to-data")
     Optional<String> table = Optional.empty();
 
-    @Option(names = "--to-bucket", paramLabel = "BUCKET", description = "the S3 bucket of that table")
+    @Option(names = "--to-bucket", paramLabel = "BUCKET", description = "the target S3 bucket")
     Optional<String> bucket = Optional.empty();
 
     @Option(
             names = "--to-region",
             paramLabel = "REGION",
-            description = "their AWS region (default: from the environment)")
+            description = "the target's AWS region (default: from the environment)")
     Optional<String> region = Optional.empty();
 
     @Option(
             names = "--to-endpoint",
             paramLabel = "URL",
             converter = StorageOptions.Url.class,
-            description = "URL of the AWS emulator that has them")
+            description = "URL of an AWS emulator for the target")
     Optional<URI> endpoint = Optional.empty();
 
     /** @throws ParameterException if the options do not fit together */
@@ -52,7 +52,7 @@ public final class TargetOptions {
         }
         if (data.isPresent() || table.isEmpty() || bucket.isEmpty()) {
             throw new ParameterException(
-                    command.commandLine(), "give either --to-data alone, or --to-table and --to-bucket");
+                    command.commandLine(), "specify either --to-data alone, or --to-table and --to-bucket");
         }
         return endpoint.isPresent()
                 ? new StorageBackend.Endpoint(endpoint.get(), table.get(), bucket.get(), region)

@@ -48,7 +48,7 @@ class AccessCommandsIT {
     @Exhaustive
     void usersOfANewDirectoryLogInToItsServer() throws Exception {
         assertThat(run("users add boss --admin", "\uFEFFsecret-of-boss\r\n").out())
-                .isEqualTo("Added the user boss, who may do everything.\n");
+                .isEqualTo("Added the user boss, with all permissions.\n");
         run("users add app", "first");
         assertThat(run("users add app", "secret-of-app\n").out()).isEqualTo("Changed the password of app.\n");
         assertThat(rows("users")).containsExactly("app false", "boss true");
@@ -59,7 +59,7 @@ class AccessCommandsIT {
             assertThat(client.as("boss").get("/metrics").statusCode()).isEqualTo(200);
             assertThat(client.as("app").get("/metrics").statusCode()).isEqualTo(403);
             assertThat(client.as("admin").get("/metrics").statusCode()).isEqualTo(401);
-            assertThat(outputOfProcess("users list " + target, 1)).contains("ask that server with --url");
+            assertThat(outputOfProcess("users list " + target, 1)).contains("connect to that server with --url");
         }
     }
 
@@ -92,7 +92,7 @@ class AccessCommandsIT {
                         "User:app ALLOW WRITE TOPIC orders- PREFIXED *",
                         "User:app DENY ALL TOPIC orders-secret LITERAL 0:0:0:0:0:0:0:1");
         assertThat(rows("acls remove app --allow write --topic orders-*")).hasSize(1);
-        assertFails("acls remove app --topic orders-", "", "No ACL fits");
+        assertFails("acls remove app --topic orders-", "", "No ACL matches");
         assertThat(run("users remove app", "").out()).isEqualTo("Removed the user app and 3 ACLs.\n");
         assertThat(rows("acls"))
                 .containsExactly(
@@ -102,17 +102,17 @@ class AccessCommandsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            users add app hunter2                         | The password comes from a prompt
+            users add app hunter2                         | The password is read from a prompt
             users add jwt:app --admin                     | no spaces or colons
             users remove nobody                           | There is no user nobody
             users remove frist                            | Did you mean first?
-            users list --url http://127.0.0.1:1           | Give either the data
-            acls add app --topic orders                   | Say what with --allow or --deny
+            users list --url http://127.0.0.1:1           | Specify either the stored data
+            acls add app --topic orders                   | Specify operations with --allow or --deny
             acls add app --allow reed --topic orders      | reed is not an operation
-            acls add app --allow write --group billing    | A group has none of these operations
-            acls add app --allow read,write --group a     | None of these resources has the operation write
+            acls add app --allow write --group billing    | A group supports none of these operations
+            acls add app --allow read,write --group a     | None of these resources supports the operation write
             acls add app --allow read --topic a,b         | No topic can match a,b
-            acls add app --allow all --cluster --from a.b | is not one IP address
+            acls add app --allow all --cluster --from a.b | is not a single IP address
             """)
     @Exhaustive
     void wrongArgumentsChangeNothing(String command, String message) {

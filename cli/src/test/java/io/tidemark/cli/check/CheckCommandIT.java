@@ -84,7 +84,7 @@ class CheckCommandIT {
                 .containsPattern("\nmaintenance +ok +\\d+ ms\n")
                 .containsPattern("\nsubscription +ok +\\d+ ms\n")
                 .endsWith("""
-                        Not tried: reads that wait, functions of queues, tables and Kafka's protocol.
+                        Not tested: long polling, queue functions, Iceberg tables and the Kafka API.
                         19 passed, 0 failed, 0 skipped.
                         """);
         assertThat(result.status()).isZero();
@@ -103,9 +103,9 @@ class CheckCommandIT {
 
         assertThat(result.err().lines())
                 .containsExactly(
-                        "Not tried: subscriptions. Give --function ARN.",
-                        "Not tried: maintenance. Give --maintenance.",
-                        "Not tried: reads that wait, functions of queues, tables and Kafka's protocol.",
+                        "Not tested: subscriptions. Add --function ARN.",
+                        "Not tested: maintenance. Add --maintenance.",
+                        "Not tested: long polling, queue functions, Iceberg tables and the Kafka API.",
                         "17 passed, 0 failed, 0 skipped.");
         assertThat(result.status()).isZero();
     }
@@ -150,7 +150,7 @@ class CheckCommandIT {
 
         CommandResult result = check(option);
 
-        assertThat(result.err()).contains("Too little could be checked.", '"' + line + '"');
+        assertThat(result.err()).contains("Too many checks were skipped.", '"' + line + '"');
         assertThat(result.status()).isEqualTo(1);
     }
 
@@ -164,7 +164,7 @@ class CheckCommandIT {
         CommandResult result = check();
 
         assertThat(rows(result, "failed").get(0).toString())
-                .contains("colon in a route", "your credentials may not call", "refuses a \\\":\\\" in a path");
+                .contains("colon in a route", "your credentials do not have permission to call", "blocks a \\\":\\\" in a path");
         assertThat(result.status()).isEqualTo(1);
         assertNothingIsLeft();
     }
@@ -177,7 +177,7 @@ class CheckCommandIT {
 
         CommandResult result = check();
 
-        assertThat(result.err()).contains("Too little could be checked.", "\"small write\"");
+        assertThat(result.err()).contains("Too many checks were skipped.", "\"small write\"");
         assertThat(result.status()).isEqualTo(1);
     }
 
@@ -202,37 +202,37 @@ class CheckCommandIT {
                         "connection",
                         "api_url",
                         proxy -> proxy.rewrite(text -> text.replace("clusters/local", "clusters/x"))),
-                fault("topic", "changes or refuses", refusing(405, "DELETE .*")),
+                fault("topic", "modifies or blocks", refusing(405, "DELETE .*")),
                 fault(
                         "topic",
                         "your credentials",
                         proxy -> proxy.refuse(403, "The security token is expired", text -> text.startsWith("DELETE"))),
                 fault("large write", "firewall", forbidding("(?s).{8000,}")),
-                fault("time range", "changes the query", forbidding(".*%2B02.*")),
+                fault("time range", "modifies the query", forbidding(".*%2B02.*")),
                 fault("encoded path", "decodes paths", forbidding(".*%2541.*")),
                 fault("binary body", "as text", proxy -> proxy.rewrite(CheckCommandIT::throughUtf8)),
                 fault("binary body", "as text", proxy -> proxy.rewriteAnswers(CheckCommandIT::throughUtf8)),
-                fault("largest write", "less than 6 MB", proxy -> proxy.refuse(500, text -> text.length() > 1_000_000)),
-                fault("topic", "lacks a route of the function admin", refusing(404, "POST \\S+/topics .*")),
+                fault("largest write", "below 6 MB", proxy -> proxy.refuse(500, text -> text.length() > 1_000_000)),
+                fault("topic", "is missing a route for the function admin", refusing(404, "POST \\S+/topics .*")),
                 fault("small write", "/aws/lambda/NAME-produce", refusing(500, ".*\"tea\".*")),
                 fault(
                         "large write",
-                        "cannot use the bucket",
+                        "cannot access the S3 bucket",
                         proxy -> proxy.rewriteAnswers(answer -> answer.contains("\"size\":100000")
                                 ? "{\"error_code\":50300,\"message\":\"denied\"}"
                                 : answer)),
-                fault("repeated key", "drops the header Idempotency-Key", proxy -> proxy.dropHeader("Idempotency-Key")),
+                fault("repeated key", "drops the Idempotency-Key header", proxy -> proxy.dropHeader("Idempotency-Key")),
                 fault("read", "function fetch did not run", refusing(500, "GET \\S+/partitions/1/records.*")),
                 fault(
                         "lookup",
-                        "changes or refuses",
+                        "modifies or blocks",
                         proxy -> proxy.rewrite(text ->
                                 text.replaceAll("offset_type=timestamp&timestamp=\\d+", "offset_type=earliest"))),
                 fault(
                         "time range",
-                        "changes the query",
+                        "modifies the query",
                         proxy -> proxy.rewrite(text -> text.replace("%2B02", "%252B02"))),
-                fault("colon in a route", "lacks a route of the function fetch", refusing(404, "POST \\S+:read .*")),
+                fault("colon in a route", "is missing a route for the function fetch", refusing(404, "POST \\S+:read .*")),
                 fault(
                         "transaction",
                         "headers that begin with Tidemark-",
@@ -240,12 +240,12 @@ class CheckCommandIT {
                 fault("encoded path", "decodes paths", proxy -> proxy.rewrite(text -> text.replace("%2541", "%41"))),
                 fault(
                         "queue",
-                        "changes or refuses",
+                        "modifies or blocks",
                         proxy -> proxy.rewrite(text -> text.replace("\"ACCEPT\"", "\"RENEW\""))),
-                fault("largest write", "less than 6 MB", proxy -> proxy.refuse(413, text -> text.length() > 1_000_000)),
+                fault("largest write", "below 6 MB", proxy -> proxy.refuse(413, text -> text.length() > 1_000_000)),
                 fault(
                         "largest answer",
-                        "less than 6 MB",
+                        "below 6 MB",
                         proxy -> proxy.rewriteAnswers(
                                 answer -> answer.substring(0, Math.min(answer.length(), 1_000_000)))),
                 fault("binary body", "as text", forbiddingHeader("Content-Type", "octet-stream")),
@@ -265,8 +265,8 @@ class CheckCommandIT {
                         "value",
                         "query",
                         proxy -> proxy.rewrite(text -> text.startsWith("http") ? text.replace("%2B", "+") : text)),
-                fault("value", "lacks a route of the function produce", refusing(404, "(?s)POST \\S+/values.*")),
-                fault("registry", "lacks a route of the function schemas", refusing(404, "GET /subjects/.*")));
+                fault("value", "is missing a route for the function produce", refusing(404, "(?s)POST \\S+/values.*")),
+                fault("registry", "is missing a route for the function schemas", refusing(404, "GET /subjects/.*")));
     }
 
     private static Arguments fault(String check, String advice, Consumer<UnreliableProxy> breaking) {
@@ -322,8 +322,8 @@ class CheckCommandIT {
         assertThat(rows(result, "ok"))
                 .extracting(row -> row.path("check").asText())
                 .containsExactly("connection", "encoded path", "registry");
-        assertThat(rows(result, "skipped").get(0).path("message").asText()).startsWith("You may not do this.");
-        assertThat(result.err()).contains("Too little could be checked.");
+        assertThat(rows(result, "skipped").get(0).path("message").asText()).startsWith("Permission denied.");
+        assertThat(result.err()).contains("Too many checks were skipped.");
         assertThat(result.status()).isEqualTo(1);
         assertNothingIsLeft();
     }
@@ -351,7 +351,7 @@ class CheckCommandIT {
 
         CommandResult result = check();
 
-        assertThat(rows(result, "skipped").get(0).toString()).contains("binary body", "You may not do this.");
+        assertThat(rows(result, "skipped").get(0).toString()).contains("binary body", "Permission denied.");
         assertThat(result.status()).isZero();
     }
 

@@ -117,7 +117,7 @@ class CommandLoginIT {
             runAs(ADMIN, "topics delete --yes " + name);
         }
         assertThat(printed)
-                .contains("can stay in dlq.seen", "dead letters that you may not see")
+                .contains("may remain in dlq.seen", "dead letters that you cannot access")
                 .doesNotContain("dlq.secret");
     }
 
@@ -179,7 +179,7 @@ class CommandLoginIT {
         Path file = directory.resolve("saved.pem");
 
         Files.writeString(file, certificate.substring(0, 200));
-        assertFails("is cut off or damaged", "TIDEMARK_CA", file.toString());
+        assertFails("is truncated, damaged", "TIDEMARK_CA", file.toString());
     }
 
     @Test
@@ -232,18 +232,18 @@ class CommandLoginIT {
 
     @Test
     void missingOrWrongCredentialsAreExplained() {
-        assertFails("needs a login. Give --user NAME", "TIDEMARK_USER", "");
+        assertFails("requires authentication. Specify --user NAME", "TIDEMARK_USER", "");
         assertFails("The password of admin is missing", "TIDEMARK_PASSWORD", "");
-        assertFails("refused the login of admin", "TIDEMARK_PASSWORD", "wrong-secret");
+        assertFails("rejected the credentials of admin", "TIDEMARK_PASSWORD", "wrong-secret");
         assertFails("set LC_ALL=C.UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
         assertFails("save that file as UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
-        assertFails("refused the token", "TIDEMARK_USER", "", "TIDEMARK_TOKEN", "secret");
-        assertFails("Give only the name", "TIDEMARK_USER", "admin:secret");
+        assertFails("rejected the token", "TIDEMARK_USER", "", "TIDEMARK_TOKEN", "secret");
+        assertFails("Specify only the user name", "TIDEMARK_USER", "admin:secret");
     }
 
     @Test
     void certificateProblemsAreExplained(@TempDir Path directory) throws IOException {
-        assertFails("is unknown. Give the certificate of its authority with --ca", "TIDEMARK_CA", "");
+        assertFails("is not trusted. Specify its CA certificate with --ca", "TIDEMARK_CA", "");
         assertFails(
                 "is not signed by a certificate in",
                 "TIDEMARK_CA",
@@ -267,7 +267,7 @@ class CommandLoginIT {
                 Files.createDirectory(directory.resolve("unused")), all -> all.withSecurity(options))) {
             assertThat(named.server().url()).hasScheme("https").hasHost("localhost");
             assertFails(
-                    "is not made for the name 127.0.0.1",
+                    "is not valid for the host name 127.0.0.1",
                     "TIDEMARK_URL",
                     "https://127.0.0.1:" + named.server().url().getPort(),
                     "TIDEMARK_CA",
@@ -280,7 +280,7 @@ class CommandLoginIT {
         assertFails("Use a URL that starts with https://", "TIDEMARK_URL", url.replace("https", "http"));
         try (TidemarkServer plain = TidemarkServer.start()) {
             assertFails(
-                    "does not speak TLS", "TIDEMARK_URL", plain.url().toString().replace("http", "https"));
+                    "does not use TLS", "TIDEMARK_URL", plain.url().toString().replace("http", "https"));
         }
     }
 
@@ -288,7 +288,7 @@ class CommandLoginIT {
     void passwordIsSentInClearOnlyToALoopbackAddress() throws IOException {
         try (UnreliableProxy proxy = new UnreliableProxy(url, n -> UnreliableProxy.Fate.FORWARD)) {
             // This spelling reaches the proxy, but is not among those that the command takes for this machine.
-            assertFails("so none was sent", "TIDEMARK_URL", proxy.url().replace("127.0.0.1", "[::ffff:127.0.0.1]"));
+            assertFails("The password was not sent", "TIDEMARK_URL", proxy.url().replace("127.0.0.1", "[::ffff:127.0.0.1]"));
 
             assertThat(proxy.requests()).isZero();
         }

@@ -52,9 +52,9 @@ class ConnectionOptionsIT {
                 "ftp://127.0.0.1",
                 "must look like",
                 SERVER.url() + "/other",
-                "does not answer like",
+                "does not respond like",
                 SERVER.bootstrapServers(),
-                "does not answer like");
+                "does not respond like");
 
         problems.forEach((url, message) -> assertThatThrownBy(
                         () -> new ConnectionOptions().connect(Map.of("TIDEMARK_URL", url)))
@@ -109,11 +109,11 @@ class ConnectionOptionsIT {
 
             assertThatThrownBy(() -> api.json(ApiCall.get("/topics/orders/records", Map.of("key", "ann"))))
                     .hasMessageContaining(
-                            "403: Forbidden. It has refused GET /v3/clusters/local/topics/orders/records. Check");
+                            "403: Forbidden. It rejected GET /v3/clusters/local/topics/orders/records. Check");
             assertThatThrownBy(() -> api.relay(ApiCall.delete("/subjects/orders")))
-                    .hasMessageContaining("It has refused DELETE /subjects/orders. ");
+                    .hasMessageContaining("It rejected DELETE /subjects/orders. ");
             assertThatThrownBy(() -> new ConnectionOptions().connect(Map.of("TIDEMARK_URL", proxy.url())))
-                    .hasMessageContaining("It has refused GET /v3/clusters. ");
+                    .hasMessageContaining("It rejected GET /v3/clusters. ");
         }
     }
 

@@ -135,7 +135,7 @@ class LoadCommandIT {
         assertThat(load("dry", lines(1), "--dry-run", "--zone=europe/berlin").out())
                 .contains("2024-03-09T07:15:00Z");
         assertThat(load("dry", lines(1), "--zone=CEST").err())
-                .startsWith("tidemark: --zone must be a zone such as UTC, Europe/Berlin or +02:00, not CEST\n");
+                .startsWith("tidemark: --zone must be a time zone such as UTC, Europe/Berlin or +02:00, not CEST\n");
         assertThat(load("dry", lines(1), "--encoding=ansi").err())
                 .startsWith("tidemark: --encoding must be an encoding such as windows-1252 or UTF-16LE, not ansi\n");
     }

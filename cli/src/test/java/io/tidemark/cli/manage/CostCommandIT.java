@@ -70,24 +70,24 @@ final class CostCommandIT {
                 uploads to the bucket                 26.28               26.28
                 polls of waiting consumers             1.31                1.31
                 total                                 86.72               71.94
-                These are list prices on demand. Servers, storage, traffic and the functions' requests come on top.
+                These are on-demand list prices. They exclude servers, storage, traffic and the functions' requests.
 
                 SERVER  DOLLARS A MONTH  MEASURED FOR  PEAK WRITE UNITS  PEAK READ UNITS
                 a:9092            60.77  2 minutes     30                0
                 b:9092            25.95  2 minutes     15                4
 
-                A fixed capacity saves $29.12 a month: it costs $31.32 instead of $60.44. In the Terraform module:
+                Provisioned capacity saves $29.12 a month: it costs $31.32 instead of $60.44. In the Terraform module:
                   table_capacity = { write_units = 60, read_units = 30 }
-                Add the units of the functions, if they serve HTTP requests or subscriptions.
+                If the functions serve HTTP requests or subscriptions, add the capacity units that they use.
                 A server has measured for less than a day, so it may have missed your peak.
 
                 These clients cause the most early flushes. Each early flush adds writes.
                 CLIENT   ADDRESS    CAUSE   REQUESTS  LAST REQUEST          SLOWED BY CEILING
                 billing  127.0.0.1  prompt  2         2026-05-20T12:01:00Z  yes
-                prompt: the client waits for each answer before it sends again.
+                prompt: the client waits for each response before it sends the next request.
 
-                A ceiling would save about $20.94 a month: --max-early-flushes 0, or server.max_early_flushes in the module.
-                The slowed clients would then get their answers only once in each commit interval.
+                A cap on early flushes would save about $20.94 a month: set --max-early-flushes 0, or server.max_early_flushes in the module.
+                The slowed clients would then get responses only once per commit interval.
                 """);
     }
 
@@ -97,7 +97,7 @@ final class CostCommandIT {
         cost.withObject("/capacity").put("saved_dollars_per_month", 4.99);
 
         assertThat(answered(200, cost.toString()).out())
-                .contains("Stay on demand")
+                .contains("Keep on-demand capacity")
                 .doesNotContain("table_capacity");
     }
 
@@ -107,7 +107,7 @@ final class CostCommandIT {
         cost.withArray("missing_servers").add("old:9092");
 
         assertThat(answered(200, cost.toString()).out())
-                .contains("The bill lacks old:9092")
+                .contains("The total excludes old:9092")
                 .doesNotContain("table_capacity");
     }
 

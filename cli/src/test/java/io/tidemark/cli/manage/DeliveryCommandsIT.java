@@ -116,7 +116,7 @@ final class DeliveryCommandsIT {
                     "queues seek older older-q --to -1h",
                     "groups seek older-g older --offset 0",
                     "topics configure older segment.ms=1d")) {
-                assertThat(failure(line, older)).as(line).contains("The API is older than this command");
+                assertThat(failure(line, older)).as(line).contains("The API is older than this CLI");
             }
         }
     }
@@ -143,7 +143,7 @@ final class DeliveryCommandsIT {
         assertThat(run("queues create hasty patient").err()).isEmpty();
         assertThat(run("queues create hasty hasty --retry-backoff-ms 0").err()).isEmpty();
 
-        assertThat(run("queues create dlq.hasty hasty").err()).contains("no wait");
+        assertThat(run("queues create dlq.hasty hasty").err()).contains("no retry backoff");
     }
 
     @Test
@@ -309,7 +309,7 @@ final class DeliveryCommandsIT {
         CommandResult replay = result("subscriptions replay carts s --from -1h --where type=cart --wait");
 
         assertThat(replay.status()).isOne();
-        assertThat(replay.err()).contains("has sent no record", "filters");
+        assertThat(replay.err()).contains("sent no records", "filters");
         assertThat(received).isEmpty();
     }
 

@@ -89,9 +89,9 @@ final class EraseCommandIT {
         run("", "write TOPIC back -k k -p 1");
 
         assertThat(run("y\n", "erase TOPIC -k k").err())
-                .contains("tombstone already: [0].", "Erase 3 records", "each of these partitions: [1].");
+                .contains("already have a tombstone: [0].", "Erase 3 records", "each of these partitions: [1].");
         assertThat(run("", "erase TOPIC -k k").err())
-                .contains("tombstone already: [0, 1].", "gone by")
+                .contains("already have a tombstone: [0, 1].", "gone by")
                 .doesNotContain("Wrote");
         assertThat(run("", "read TOPIC --format value").out()).hasLineCount(6);
     }
@@ -115,7 +115,7 @@ final class EraseCommandIT {
 
             assertThat(run("", "erase TOPIC -k k -y").err())
                     .contains("each of these partitions: [0, 1, 2].")
-                    .doesNotContain("tombstone already");
+                    .doesNotContain("already have a tombstone");
         }
     }
 
@@ -129,8 +129,8 @@ final class EraseCommandIT {
             42                                   | 4045000000000000                 | a double
             42.0                                 | 000000000000002a                 | an integer of 8 bytes
             0.1                                  | 3dcccccd                         | a float
-            00112233-4455-6677-8899-AABBCCDDEEFF | 00112233445566778899aabbccddeeff | a UUID of 16 bytes
-            00112233-4455-6677-8899-aabbccddeeff | 33221100554477668899aabbccddeeff | a Guid of .NET
+            00112233-4455-6677-8899-AABBCCDDEEFF | 00112233445566778899aabbccddeeff | a 16-byte UUID
+            00112233-4455-6677-8899-aabbccddeeff | 33221100554477668899aabbccddeeff | a .NET Guid
             """)
     void binarySpellingWithAValueIsShownAndFailsUntilItIsErased(String text, String hex, String name) {
         create("max.compaction.lag.ms=1d");
@@ -145,7 +145,7 @@ final class EraseCommandIT {
 
         CommandResult result = result("", "erase TOPIC -y --key=" + text);
 
-        assertThat(result.err()).containsOnlyOnce("Another spelling").contains(name + ", stays, with 1 record", option);
+        assertThat(result.err()).containsOnlyOnce("Another spelling").contains(name + ", remains, with 1 record", option);
         assertThat(result.status()).isOne();
         assertThat(lastValues()).containsExactly("", "v\n", "");
         run("", "erase TOPIC -y " + option);
@@ -290,12 +290,12 @@ final class EraseCommandIT {
 
             assertThat(run("y\n", "erase TOPIC -k k").err())
                     .containsSubsequence(
-                            "consumers and workers will get one record without a value",
+                            "Consumers and workers will receive a tombstone",
                             "Erase 3 records",
                             "each of these partitions: [0, 2].",
-                            "values are gone by");
+                            "values will be gone by");
             assertThat(run("", "erase TOPIC -k k").err())
-                    .contains("tombstone already: [0, 2].")
+                    .contains("already have a tombstone: [0, 2].")
                     .doesNotContain("Wrote");
             assertThat(run("", "topics describe TOPIC").out()).contains("\"erasing\":1,\"tombstones\":0");
             log.runDue(new FaultInjector());
@@ -374,8 +374,8 @@ final class EraseCommandIT {
             compact | --key K -y          | 0 | No record of
             compact | --key= -y           | 2 | needs a value
             compact | -k base64:aw== -y   | 1 | --key=k
-            compact | --key-base64 ! -y   | 2 | is not base64
-            compact | -y                  | 2 | give either
+            compact | --key-base64 ! -y   | 2 | is not valid base64
+            compact | -y                  | 2 | specify either
             compact | -k j -k k -y        | 2 | --key is given more than once
             delete  | --key k             | 1 | A script needs --yes
             delete  | --key k   | 1 | A script needs --yes
@@ -406,7 +406,7 @@ final class EraseCommandIT {
                             "Partition 1 keeps the key while a transaction is open from offset 0 (importer)",
                             "If that ends soon",
                             "delete.retention.ms=1d")
-                    .doesNotContain("key is gone by");
+                    .doesNotContain("key will be gone by");
         }
     }
 
@@ -422,7 +422,7 @@ final class EraseCommandIT {
         }
 
         assertThat(run("", "erase TOPIC -k k -y").err())
-                .contains("partitions: [0].", "Another spelling stays in 1 record");
+                .contains("partitions: [0].", "Another spelling remains in 1 record");
     }
 
     @Test
@@ -436,7 +436,7 @@ final class EraseCommandIT {
 
         CommandResult result = result("", "erase TOPIC -k 7 -y");
 
-        assertThat(result.err()).contains("Another spelling stays in 1 record");
+        assertThat(result.err()).contains("Another spelling remains in 1 record");
         assertThat(result.status()).isOne();
         assertThat(run("", "erase TOPIC -k 8 -y").err()).doesNotContain("Another spelling");
     }
@@ -474,7 +474,7 @@ final class EraseCommandIT {
                     "-y",
                     "--url=http://127.0.0.1:" + relay.getAddress().getPort());
 
-            assertThat(result.err()).contains("The search is incomplete", "deleted meanwhile");
+            assertThat(result.err()).contains("The search is incomplete", "deleted during the search");
             assertThat(result.status()).isOne();
             assertThat(lastValues()).containsExactly("v\n", "", "");
         } finally {

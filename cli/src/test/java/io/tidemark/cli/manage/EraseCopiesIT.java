@@ -144,7 +144,7 @@ final class EraseCopiesIT {
         assertThat(result.status()).isOne();
         assertThat(result.err())
                 .contains(
-                        named("can stay in dlq.TOPIC-g"),
+                        named("may remain in dlq.TOPIC-g"),
                         "from invoices",
                         named("tidemark erase dlq.TOPIC-g --key=KEY --url="))
                 .doesNotContain("gone by");
@@ -236,7 +236,7 @@ final class EraseCopiesIT {
 
         assertThat(result.status()).isOne();
         assertThat(result.err())
-                .contains("can stay in the table of dlq.packers", "The tag x")
+                .contains("may remain in the table of dlq.packers", "The tag x")
                 .doesNotContain("tidemark erase dlq.packers");
     }
 
@@ -271,7 +271,7 @@ final class EraseCopiesIT {
 
         assertThat(failed.status()).isOne();
         assertThat(failed.err())
-                .contains(named("can stay in the table of the deleted topic TOPIC.mail.dead"))
+                .contains(named("may remain in the table of the deleted topic TOPIC.mail.dead"))
                 .doesNotContain("tidemark erase dlq.packers");
         assertThat(originsIn(log, "dlq.packers")).containsExactly("TOPIC");
         assertThat(eraseIn(log).status()).isZero();
@@ -296,7 +296,7 @@ final class EraseCopiesIT {
 
         assertThat(result.status()).isOne();
         assertThat(result.err())
-                .contains("The key can stay in", named("tidemark erase " + damaged + " --key=KEY"))
+                .contains("The key may remain in", named("tidemark erase " + damaged + " --key=KEY"))
                 .doesNotContain("table other");
         assertThat(tablesWithARequest(log)).hasSize(1).doesNotContain(damaged);
     }

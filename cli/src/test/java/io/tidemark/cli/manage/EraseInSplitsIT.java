@@ -131,7 +131,7 @@ final class EraseInSplitsIT {
 
         CommandResult result = erase("--yes");
 
-        assertThat(result.err()).contains("The search is incomplete", "deleted meanwhile");
+        assertThat(result.err()).contains("The search is incomplete", "deleted during the search");
         assertThat(result.status()).isOne();
         assertThat(direct("read", topic).out()).hasLineCount(48 - 9);
     }

@@ -109,7 +109,7 @@ class ManageCommandsIT {
         run("topics create lagging tidemark.table.enable=true retention.ms=1d");
         run("write lagging v");
 
-        assertThat(result("topics trim lagging -o end").err()).contains("The table has not copied", "--yes");
+        assertThat(result("topics trim lagging -o end").err()).contains("Not all of these records have been copied", "--yes");
         assertThat(result("tables pause lagging").err()).contains("records that the table lacks", "--yes");
         assertThat(run("read lagging --format value")).isEqualTo("v\n");
 
@@ -417,7 +417,7 @@ class ManageCommandsIT {
                 .containsPattern("dlq.weigher +2 +\\d{6,} +600000");
         assertThat(run("read dlq.weigher")).contains("torn");
         assertThat(run("queues create dlq.weigher weigher --retry-backoff-ms 1s"))
-                .contains("keeps its wait of 600000 ms");
+                .contains("keeps its retry backoff of 600000 ms");
     }
 
     @Test
@@ -426,7 +426,7 @@ class ManageCommandsIT {
         writeThreeDays("letters");
         run("queues create letters sorters --start earliest");
         String url = "http://127.0.0.1:" + FreePort.find() + "/";
-        assertThat(result("queues set-function letters sorters").err()).contains("Name the function");
+        assertThat(result("queues set-function letters sorters").err()).contains("Specify the function");
 
         run("queues set-function letters sorters --function " + url + " --batch-size 2");
         run("queues set-function letters sorters --concurrency 7");
@@ -468,7 +468,7 @@ class ManageCommandsIT {
 
         run("queues receive crates lifters --limit 2 --then reject");
 
-        assertThat(run("queues describe crates lifters --format table")).contains("wait for their dead letter: 2.");
+        assertThat(run("queues describe crates lifters --format table")).contains("waiting to be written to the dead-letter topic: 2.");
     }
 
     @Test
@@ -545,13 +545,13 @@ class ManageCommandsIT {
         run("tables enable rich");
         run("schemas register ../docs/sample/order.avsc --subject rich-value");
 
-        assertThat(result("topics trim rich -y --offset 1").err()).contains("Its table stays");
+        assertThat(result("topics trim rich -y --offset 1").err()).contains("Its Iceberg table is kept");
         assertThat(result("topics delete rich").err().lines())
                 .containsExactly(
-                        "Its table stays, with all rows. `tidemark tables drop rich` deletes it.",
-                        "The topic rich.mail.dead stays, with the dead letters.",
-                        "The topic dlq.rich-packers stays, with the dead letters.",
-                        "The subject rich-value stays, with its schemas.");
+                        "Its Iceberg table is kept, with all rows. `tidemark tables drop rich` deletes it.",
+                        "The dead-letter topic rich.mail.dead is kept.",
+                        "The dead-letter topic dlq.rich-packers is kept.",
+                        "The subject rich-value is kept, with its schemas.");
     }
 
     private static void writeThreeDays(String topic) {

@@ -77,10 +77,10 @@ final class QuotasCommandIT {
 
     @ParameterizedTest
     @CsvSource({
-        "set --producer-byte-rate 1, give a user",
-        "remove, give a user",
-        "set User: --producer-byte-rate 1, give a user",
-        "set shop, give --producer-byte-rate",
+        "set --producer-byte-rate 1, specify a user",
+        "remove, specify a user",
+        "set User: --producer-byte-rate 1, specify a user",
+        "set shop, specify --producer-byte-rate",
         "set shop --producer-byte-rate 0, 0 is not from 1",
         "set shop --producer-byte-rate=-5, -5 is not from 1",
         "set shop --producer-byte-rate 99999999TB, 99999999TB is not from 1",

@@ -52,7 +52,7 @@ final class RedriveCommandsIT {
 
         assertThat(run("queues redrive jobs packers"))
                 .startsWith("Checking dlq.packers")
-                .contains("stay open for the queue packers of dlq.packers");
+                .contains("remain available in the queue packers of dlq.packers");
         await("queues describe jobs packers", "\"redrive_lag\":0");
         assertThat(run("queues redrive jobs packers"))
                 .startsWith("Nothing to send")
@@ -83,7 +83,7 @@ final class RedriveCommandsIT {
         run("subscriptions create mails s --start earliest --tries 1" + option);
         await("read mails.s.dead", "tea");
         status.set(204);
-        assertThat(run("subscriptions describe mails s --format table")).contains("not redriven yet: 1");
+        assertThat(run("subscriptions describe mails s --format table")).contains("not been redriven yet: 1");
 
         assertThat(run("subscriptions redrive mails s")).startsWith("Sending");
         await("subscriptions describe mails s", "\"pending_dead_letters\":0");

@@ -98,7 +98,7 @@ class PageRelayIT {
     void denialOfTheGatewayGetsAdviceUnlessOnlyAServerHasTheRoute() throws IOException {
         gateway.refuse(403, request -> true);
 
-        assertThat(send("GET " + TOPICS, OWN, "")).contains("HTTP/1.1 403", "rights of your AWS credentials");
+        assertThat(send("GET " + TOPICS, OWN, "")).contains("HTTP/1.1 403", "permissions of your AWS credentials");
         assertThat(send("GET /v3/clusters/local/rights", OWN, "")).startsWith("HTTP/1.1 404");
     }
 

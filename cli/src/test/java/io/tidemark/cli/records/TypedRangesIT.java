@@ -177,8 +177,8 @@ class TypedRangesIT {
     @ParameterizedTest
     @Exhaustive
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        UTC          | --from '2024-05-01 09:00' --to '10:00 America/New_York'              | --from names no zone
-        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to '2024-05-01 10:00'         | --to names no zone
+        UTC          | --from '2024-05-01 09:00' --to '10:00 America/New_York'              | --from has no time zone
+        UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to '2024-05-01 10:00'         | --to has no time zone
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 10:00                      |
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to now                        |
         UTC          | --from '2024-05-01 09:00 Asia/Tokyo' --to 2024-05-02 --zone UTC      |

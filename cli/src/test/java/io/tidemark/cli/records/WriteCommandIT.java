@@ -118,7 +118,7 @@ final class WriteCommandIT {
 
             crash.join();
             assertThat(result.err())
-                    .contains("No server answers")
+                    .contains("Cannot connect to a server")
                     .endsWith("Lines written for certain: 2000. Lines 2001 to 4000 may be stored too.\n");
             assertThat(stored("crash")).isEqualTo(4_000);
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMinutes(1));

@@ -74,7 +74,7 @@ class SchemasCommandIT {
 
         Files.writeString(file, text, StandardCharsets.UTF_16LE);
         assertThat(result(SERVER, "register " + file + " --subject marked").err())
-                .contains("is not text in UTF-8");
+                .contains("is not valid UTF-8");
     }
 
     @Test
@@ -90,7 +90,7 @@ class SchemasCommandIT {
                 .contains("line 1, column 9");
         assertThat(result(SERVER, "describe none").err()).contains("There is no subject \"none\"");
         assertThat(result(SERVER, "import " + SERVER.url() + "/wrong").err())
-                .contains("does not answer like a schema registry");
+                .contains("does not respond like a schema registry");
     }
 
     @Test

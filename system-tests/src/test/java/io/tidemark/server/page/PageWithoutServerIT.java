@@ -60,7 +60,7 @@ class PageWithoutServerIT extends PageWithLogins {
         browser.forgetLogins();
         browser.open(URI.create(link), 1366, 860);
 
-        user.sees("main", "The token is missing or old");
+        user.sees("main", "The token is missing or no longer valid");
     }
 
     @Test

@@ -802,7 +802,7 @@ class WebPageIT {
 
         assertThat(CommandResult.of("tables", "wait", topic, "--timeout", "120", "--url", url.toString())
                         .out())
-                .contains("Rows with a value that does not fit: 1.");
+                .contains("Rows with a value that does not match its column's type: 1.");
 
         user.click("Refresh");
         String shown = user.sees(".iceberg", "Rows with errors 1 row with");
