@@ -14,6 +14,7 @@ import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,12 +68,7 @@ final class CopyCommand implements Callable<Integer> {
     public Integer call() {
         StorageBackend from = source.location();
         StorageBackend to = target.location();
-        if ((from instanceof StorageBackend.Directory outer && to instanceof StorageBackend.Directory inner)
-                ? inner.path()
-                        .toAbsolutePath()
-                        .normalize()
-                        .startsWith(outer.path().toAbsolutePath().normalize())
-                : from.equals(to)) {
+        if (isInside(to, from)) {
             throw new ParameterException(spec.commandLine(), "the target must be outside the source");
         }
         LoggingSetup.formatLines();
@@ -88,6 +84,14 @@ final class CopyCommand implements Callable<Integer> {
                             + Optional.ofNullable(e.getMessage()).orElse(e.toString()));
             return ExitCode.SOFTWARE;
         }
+    }
+
+    private static boolean isInside(StorageBackend to, StorageBackend from) {
+        if (from instanceof StorageBackend.Directory outer && to instanceof StorageBackend.Directory inner) {
+            Path source = outer.path().toAbsolutePath().normalize();
+            return inner.path().toAbsolutePath().normalize().startsWith(source);
+        }
+        return from.equals(to);
     }
 
     private LogCopy.Summary copy(StorageBackend from, StorageBackend to) throws StartupException {

@@ -232,14 +232,12 @@ public final class Main {
         if (failure instanceof Output.ClosedException) {
             return ExitCode.OK;
         }
-        if (!(failure instanceof StartupException || failure instanceof CommandFailure)) {
-            throw failure;
-        }
-        command.getErr()
-                .println("tidemark: "
-                        + (failure instanceof CommandFailure refusal
-                                ? Terminal.safe(refusal.getMessage() + refusal.hint())
-                                : failure.getMessage()));
+        String message = switch (failure) {
+            case CommandFailure expected -> Terminal.safe(expected.getMessage() + expected.hint());
+            case StartupException _ -> failure.getMessage();
+            default -> throw failure;
+        };
+        command.getErr().println("tidemark: " + message);
         return ExitCode.SOFTWARE;
     }
 }

@@ -109,7 +109,9 @@ final class RepairCommand implements Callable<Integer> {
         }
         out.print(RepairText.of(survey, fromTable));
         boolean mayBeSaved = old.isEmpty() && survey.plans().stream().anyMatch(plan -> plan.lostRecords() > 0);
-        owner.filter(any -> mayBeSaved).ifPresent(name -> out.printf(RepairText.OTHER_OWNER, name));
+        if (mayBeSaved && owner.isPresent()) {
+            out.printf(RepairText.OTHER_OWNER, owner.get());
+        }
         List<RepairPlan> allowed = survey.plans().stream()
                 .filter(plan -> givesUp || plan.losses().isEmpty())
                 .toList();

@@ -48,8 +48,9 @@ final class RescueFile extends OutputStream {
         Path draft = Path.of(path + ".incomplete");
         FileChannel channel =
                 FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        boolean isLocked = channel.tryLock() != null;
         // The other run may have given this file its name just now.
-        if (channel.tryLock() == null || Files.exists(path)) {
+        if (!isLocked || Files.exists(path)) {
             channel.close();
             throw new CommandFailure("Another restore is writing " + draft + ". Wait for it to finish, or specify a different --output.");
         }

@@ -118,13 +118,13 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                 .toList();
         List<PartitionOffsets> offsets = new ArrayList<>();
         for (ResultOrError<PartitionOffsetsAndSize> status : log.partitions().status(partitions)) {
-            if (status instanceof ResultOrError.Failure<PartitionOffsetsAndSize> failure) {
-                throw new CommandFailure("The offsets of " + topic.name() + " cannot be read: "
-                        + failure.details().message());
+            switch (status) {
+                case ResultOrError.Success<PartitionOffsetsAndSize> success ->
+                    offsets.add(success.value().offsets());
+                case ResultOrError.Failure<PartitionOffsetsAndSize> failure ->
+                    throw new CommandFailure("The offsets of " + topic.name() + " cannot be read: "
+                            + failure.details().message());
             }
-            offsets.add(((ResultOrError.Success<PartitionOffsetsAndSize>) status)
-                    .value()
-                    .offsets());
         }
         return offsets;
     }

@@ -21,7 +21,8 @@ final class NewPassword {
     private static String typed(String user) {
         String password = PasswordPrompt.ask("New password for " + user + ": ")
                 .orElseThrow(() -> new CommandFailure("No password was given. Type it, or pipe it into the command."));
-        if (!PasswordPrompt.ask("Repeat the password: ").equals(Optional.of(password))) {
+        Optional<String> repeated = PasswordPrompt.ask("Repeat the password: ");
+        if (!repeated.equals(Optional.of(password))) {
             throw new CommandFailure("The passwords do not match. Nothing was changed.");
         }
         return password;

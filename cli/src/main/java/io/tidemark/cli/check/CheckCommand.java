@@ -136,16 +136,16 @@ public final class CheckCommand implements Callable<Integer> {
     private void runAll() {
         listing.note(ROW.formatted("CHECK", "RESULT", "FIRST", "LATER"));
         run(Checks.connection(this::connect), 2);
-        api.filter(client -> count(Result.FAILED) == 0)
-                .map(client -> new Probes(client, topic))
-                .ifPresent(probes -> {
-                    Checks.of(probes).forEach(check -> run(check, 2));
-                    Duration limit = wait.orElse(Duration.ofMinutes(5));
-                    function.ifPresent(target -> run(Checks.subscription(probes, target, limit), 1));
-                    if (checksMaintenance()) {
-                        run(Checks.maintenance(probes, limit), 1);
-                    }
-                });
+        if (api.isEmpty() || count(Result.FAILED) > 0) {
+            return;
+        }
+        Probes probes = new Probes(api.get(), topic);
+        Checks.of(probes).forEach(check -> run(check, 2));
+        Duration limit = wait.orElse(Duration.ofMinutes(5));
+        function.ifPresent(target -> run(Checks.subscription(probes, target, limit), 1));
+        if (checksMaintenance()) {
+            run(Checks.maintenance(probes, limit), 1);
+        }
     }
 
     private void connect() {

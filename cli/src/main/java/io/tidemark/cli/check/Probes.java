@@ -100,7 +100,8 @@ final class Probes {
 
     /** The first call writes records at 20, 10 and 30 ms. A later one writes them behind each time that is asked for. */
     void writeSmall() {
-        long startMs = TIME_MS + 100L * smallWrites++;
+        long startMs = TIME_MS + 100L * smallWrites;
+        smallWrites++;
         ArrayNode entries = JsonNodeFactory.instance.arrayNode();
         for (int ms : List.of(20, 10, 30)) {
             entries.add(record(SMALL, "STRING", "tea").put("timestamp", startMs + ms));
@@ -144,9 +145,10 @@ final class Probes {
                 throw new CommandFailure("The batch that was read differs from the one that was written.");
             }
         } catch (ApiRefusal e) {
-            throw Check.isForbiddenByGateway(e) && getsThrough(records)
-                    ? new CommandFailure(SIMPLER_CALL + e.getMessage())
-                    : e;
+            if (Check.isForbiddenByGateway(e) && getsThrough(records)) {
+                throw new CommandFailure(SIMPLER_CALL + e.getMessage());
+            }
+            throw e;
         }
     }
 
@@ -225,9 +227,10 @@ final class Probes {
                     topic.path() + "/records:batch",
                     topic.path() + QUEUE + "/deliveries:receive",
                     "/transactions/" + topic.name() + ":end");
-            throw Check.isForbiddenByGateway(e) && others.noneMatch(this::getsThrough)
-                    ? new CommandFailure("Every path with a colon was rejected: " + e.getMessage())
-                    : e;
+            if (Check.isForbiddenByGateway(e) && others.noneMatch(this::getsThrough)) {
+                throw new CommandFailure("Every path with a colon was rejected: " + e.getMessage());
+            }
+            throw e;
         }
     }
 
@@ -391,11 +394,11 @@ final class Probes {
         try {
             call.run();
         } catch (CommandFailure e) {
-            throw Check.answerIn(e)
-                            .filter(answer -> answer.isFromGateway() && answer.status() != 429)
-                            .isPresent()
-                    ? new CommandFailure(SIMPLER_CALL + e.getMessage())
-                    : e;
+            ApiRefusal response = Check.answerIn(e).orElseThrow(() -> e);
+            if (response.isFromGateway() && response.status() != 429) {
+                throw new CommandFailure(SIMPLER_CALL + e.getMessage());
+            }
+            throw e;
         }
     }
 

@@ -270,7 +270,8 @@ public final class ApiClient implements Cluster {
     /** Returns the entries of a list, from all its pages. */
     public <T, L extends Record & ResourceList<T>> List<T> list(String path, Class<L> pageType) {
         List<T> entries = new ArrayList<>();
-        for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
+        Optional<String> query = Optional.of("");
+        while (query.isPresent()) {
             L page = get(path + query.get(), pageType);
             entries.addAll(page.data());
             query = page.metadata().nextQuery();
@@ -366,11 +367,12 @@ public final class ApiClient implements Cluster {
         if (outcome.isTemporary()) {
             requireNoInterrupt();
         }
-        outcome.problem().ifPresent(problem -> {
-            throw problem instanceof IOException broken
-                    ? unreachable(broken, mayHaveApplied)
-                    : new CommandFailure(String.valueOf(problem.getMessage()));
-        });
+        if (outcome.problem().isPresent()) {
+            throw switch (outcome.problem().get()) {
+                case IOException broken -> unreachable(broken, mayHaveApplied);
+                case Exception other -> new CommandFailure(String.valueOf(other.getMessage()));
+            };
+        }
         return outcome.answer().orElseThrow();
     }
 
@@ -426,28 +428,35 @@ public final class ApiClient implements Cluster {
     }
 
     private CommandFailure unreachable(IOException problem, boolean mayHaveApplied) {
-        if (problem instanceof HttpTransport.ProxyException) {
-            return new ApiOutage(String.valueOf(problem.getMessage()), mayHaveApplied);
+        return switch (problem) {
+            case HttpTransport.ProxyException _ -> new ApiOutage(String.valueOf(problem.getMessage()), mayHaveApplied);
+            case SocketTimeoutException _ -> {
+                String advice = ". It may be starting or overloaded. The last request may have taken effect.";
+                yield new ApiOutage(base + " gave " + problem.getMessage() + advice, mayHaveApplied);
+            }
+            case ConnectException _ -> {
+                String advice = peer == Peer.OTHER_REGISTRY
+                        ? "Check the URL of the other registry."
+                        : "Start one with \"tidemark local\" in another terminal, or specify one with --url or"
+                                + " TIDEMARK_URL.";
+                yield new ApiOutage("Cannot connect to a server at " + base + ". " + advice, mayHaveApplied);
+            }
+            case SSLException handshake -> new CommandFailure(explain(handshake));
+            default -> {
+                String reason = Objects.requireNonNullElse(problem.getMessage(), "closed unexpectedly");
+                String text = "The connection to " + base + " was lost (" + reason
+                        + "). The last request may have taken effect.";
+                yield retrier.hasAnswered() ? new ApiOutage(text, mayHaveApplied) : strangeAnswer();
+            }
+        };
+    }
+
+    private String explain(SSLException handshake) {
+        if (peer != Peer.OTHER_REGISTRY) {
+            return trust.explain(base, handshake);
         }
-        if (problem instanceof SocketTimeoutException) {
-            String advice = ". It may be starting or overloaded. The last request may have taken effect.";
-            return new ApiOutage(base + " gave " + problem.getMessage() + advice, mayHaveApplied);
-        }
-        if (problem instanceof ConnectException) {
-            String advice = peer == Peer.OTHER_REGISTRY
-                    ? "Check the URL of the other registry."
-                    : "Start one with \"tidemark local\" in another terminal, or specify one with" + " --url or TIDEMARK_URL.";
-            return new ApiOutage("Cannot connect to a server at " + base + ". " + advice, mayHaveApplied);
-        }
-        if (problem instanceof SSLException handshake) {
-            return new CommandFailure(
-                    peer == Peer.OTHER_REGISTRY
-                            ? "Cannot establish a TLS connection to " + base + ". If it does not use TLS, begin the URL with http://." + " Otherwise, specify its CA certificate with --source-ca FILE. Reason: " + handshake.getMessage()
-                            : trust.explain(base, handshake));
-        }
-        String reason = Objects.requireNonNullElse(problem.getMessage(), "closed unexpectedly");
-        String text = "The connection to " + base + " was lost (" + reason + "). The last request may have taken effect.";
-        return retrier.hasAnswered() ? new ApiOutage(text, mayHaveApplied) : strangeAnswer();
+        return "Cannot establish a TLS connection to " + base + ". If it does not use TLS, begin the URL with http://."
+                + " Otherwise, specify its CA certificate with --source-ca FILE. Reason: " + handshake.getMessage();
     }
 
     @Override

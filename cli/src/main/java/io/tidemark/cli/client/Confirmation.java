@@ -49,12 +49,13 @@ public final class Confirmation {
         PrintWriter err = spec.commandLine().getErr();
         err.print(Terminal.safe(question.get()) + " [y/N] ");
         err.flush();
-        if (!answer().matches("(?i)\\s*y(es)?\\s*")) {
+        String typed = readLine();
+        if (!typed.matches("(?i)\\s*y(es)?\\s*")) {
             throw new CommandFailure(refusal + (Terminal.givesInput() ? "" : " A script needs --yes."));
         }
     }
 
-    private static String answer() {
+    private static String readLine() {
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;

@@ -18,7 +18,11 @@ public final class PasswordPrompt {
 
     /** Returns the typed line; empty if there is no terminal, or the user has ended the input. */
     public static Optional<String> ask(String question) {
-        if (!Terminal.showsErrors() || !setEcho(false)) {
+        if (!Terminal.showsErrors()) {
+            return Optional.empty();
+        }
+        boolean isEchoOff = setEcho(false);
+        if (!isEchoOff) {
             return Optional.empty();
         }
         Thread onInterrupt = new Thread(() -> setEcho(true));

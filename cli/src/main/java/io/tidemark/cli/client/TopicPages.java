@@ -58,16 +58,20 @@ public final class TopicPages {
 
     private Page fetch(ApiClient client, JsonNode query, Map<String, String> headers) {
         String path = ApiCall.topicPath(topic) + "/records:read";
-        Optional<Page> binary = Optional.empty();
         if (form != Form.JSON && !query.has("split_bytes")) {
             Map<String, String> all = new HashMap<>(headers);
             all.put("Accept", "application/octet-stream, application/json;q=0.5");
-            byte[] answer = client.read(path, all, query);
-            binary = form == Form.COPIED ? BinaryPage.parse(answer) : BinaryPage.parseShared(answer, form != Form.RAW);
-            if (binary.isEmpty() && form != Form.RAW) {
+            byte[] response = client.read(path, all, query);
+            Optional<Page> binary = form == Form.COPIED
+                    ? BinaryPage.parse(response)
+                    : BinaryPage.parseShared(response, form != Form.RAW);
+            if (binary.isPresent()) {
+                return binary.get();
+            }
+            if (form != Form.RAW) {
                 form = Form.JSON;
             }
         }
-        return binary.orElseGet(() -> parse(client.read(path, headers, query)));
+        return parse(client.read(path, headers, query));
     }
 }

@@ -81,9 +81,11 @@ public final class ApplyCommand implements Runnable {
     private String read() {
         try (InputStream input = file.equals("-") ? System.in : new FileInputStream(file)) {
             byte[] bytes = input.readNBytes(HttpLimits.MAX_CARRIED_BYTES + 1);
-            return StrictUtf8Codec.decode(bytes)
-                    .filter(text -> bytes.length <= HttpLimits.MAX_CARRIED_BYTES)
-                    .orElseThrow(() -> new CommandFailure(file + " must be JSON in UTF-8, and at most 6 MB in size."));
+            Optional<String> text = StrictUtf8Codec.decode(bytes);
+            if (text.isEmpty() || bytes.length > HttpLimits.MAX_CARRIED_BYTES) {
+                throw new CommandFailure(file + " must be JSON in UTF-8, and at most 6 MB in size.");
+            }
+            return text.get();
         } catch (IOException e) {
             throw new CommandFailure("The declaration cannot be read: " + e.getMessage());
         }
@@ -91,9 +93,11 @@ public final class ApplyCommand implements Runnable {
 
     /** No route says which functions a host may call, so this checks only the form. */
     private static Optional<String> refusal(String function) {
-        return SubscriberInvocationConfig.refuseUnlessUrl(function)
-                .filter(noUrl -> !function.startsWith("arn:"))
-                .map(neither -> "function must be the ARN of a Lambda function, or a URL for a local server.");
+        if (function.startsWith("arn:")
+                || SubscriberInvocationConfig.refuseUnlessUrl(function).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("function must be the ARN of a Lambda function, or a URL for a local server.");
     }
 
     private static ClusterApi routesOf(ApiClient api) {

@@ -23,10 +23,11 @@ final class DecimalSpellings {
 
     /** Returns a number without an exponent, and without zeros at the end of its places. Zeros in front can be part of an id, and stay. */
     static Optional<String> shortest(String text) {
-        return Optional.of(text)
-                .filter(any -> text.matches("-?\\d{1,40}(\\.\\d{1,40}([eE][-+]?\\d{1,2})?)?"))
-                .map(number -> number.matches(".*[eE].*") ? new BigDecimal(number).toPlainString() : number)
-                .map(plain -> plain.contains(".") ? plain.replaceFirst("\\.?0*$", "") : plain);
+        if (!text.matches("-?\\d{1,40}(\\.\\d{1,40}([eE][-+]?\\d{1,2})?)?")) {
+            return Optional.empty();
+        }
+        String plain = text.matches(".*[eE].*") ? new BigDecimal(text).toPlainString() : text;
+        return Optional.of(plain.contains(".") ? plain.replaceFirst("\\.?0*$", "") : plain);
     }
 
     private static Stream<String> withZeros(String number) {

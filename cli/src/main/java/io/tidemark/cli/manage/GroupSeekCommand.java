@@ -85,7 +85,9 @@ final class GroupSeekCommand implements Runnable {
         Optional<String> time = to.map(typed -> SeekTarget.of(typed, seek.times));
         ApiClient api = groups.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
-        offset.filter(TypedOffset::isAbsolute).ifPresent(any -> PartitionRange.requireOne(ranges, "--offset"));
+        if (offset.isPresent() && offset.get().isAbsolute()) {
+            PartitionRange.requireOne(ranges, "--offset");
+        }
         Optional<ConsumerLagList> lags = api.find(GroupsCommand.path(group) + "/lags", ConsumerLagList.class);
         String hint = lags.isEmpty() ? api.hints().group(group) : "";
         if (lags.isEmpty() && by.isPresent()) {

@@ -49,10 +49,11 @@ public final class GroupsCommand implements Runnable {
         try {
             listing.print(api.list(GROUPS, ConsumerGroupList.class), "consumer_group_id", "state", "consumer_count");
         } catch (ApiRefusal e) {
-            throw e.status() == 404
-                    ? new CommandFailure(
-                            "This API has no consumer groups. Specify the URL of a server." + " A server with --table also needs --advertise HOST:PORT.")
-                    : e;
+            if (e.status() != 404) {
+                throw e;
+            }
+            throw new CommandFailure("This API has no consumer groups. Specify the URL of a server."
+                    + " A server with --table also needs --advertise HOST:PORT.");
         }
     }
 

@@ -142,7 +142,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 }
             });
             origins.values().forEach(others::addAll);
-            boolean hasOurs = others.removeAll(sources) || others.contains(TOO_LARGE);
+            boolean hasOurs = others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
+            others.removeAll(sources);
             others.remove(name);
             if (hasOurs && !others.isEmpty()) {
                 throw new CommandFailure("That topic also has records with this key from " + String.join(", ", others) + ".");

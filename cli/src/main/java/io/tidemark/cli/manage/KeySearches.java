@@ -38,7 +38,9 @@ final class KeySearches {
             return new Found(
                     record.partition(),
                     record.offset(),
-                    Optional.of(Bytes.wrap(record.key().bytes())).filter(any -> !record.isTooLarge()),
+                    record.isTooLarge()
+                            ? Optional.empty()
+                            : Optional.of(Bytes.wrap(record.key().bytes())),
                     record.isTooLarge() || !record.value().isNull(),
                     record.headers()
                             .valueStream()
@@ -71,15 +73,17 @@ final class KeySearches {
         try (line;
                 SplitPages splits = pages.splits(Integer.MAX_VALUE)) {
             boolean isQuick = true;
-            for (long count = 0; ; ) {
+            long count = 0;
+            while (true) {
                 Optional<Page> merged = splits.next(Long.MAX_VALUE);
                 Page page = merged.orElseGet(() -> pages.fetch(request));
                 if (!page.fields().lost().isEmpty()) {
                     throw new CommandFailure("Records were deleted during the search. Run the command again.");
                 }
                 page.records().stream().map(Found::of).forEach(found);
-                long all = count += page.records().size();
-                line.show(() -> "search " + searches + " of " + pages.topic() + ": " + all + " records"
+                count += page.records().size();
+                long countSoFar = count;
+                line.show(() -> "search " + searches + " of " + pages.topic() + ": " + countSoFar + " records"
                         + splits.progress().map(bytes::describe).orElse(""));
                 if (page.isLast()) {
                     return isQuick && merged.isEmpty();

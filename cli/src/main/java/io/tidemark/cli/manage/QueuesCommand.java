@@ -249,9 +249,8 @@ public final class QueuesCommand implements Runnable {
                 .toList();
         ApiCall call = ApiCall.json(
                 "POST", name.path() + "/deliveries:acknowledge", new AcknowledgementBatch(all, Optional.empty()));
-        if (api.call(call.repeatable(), AcknowledgementResults.class)
-                .results()
-                .contains(AcknowledgementResult.LOCK_LOST)) {
+        AcknowledgementResults response = api.call(call.repeatable(), AcknowledgementResults.class);
+        if (response.results().contains(AcknowledgementResult.LOCK_LOST)) {
             throw new CommandFailure("The lock on some records has expired. They will be delivered again.");
         }
     }

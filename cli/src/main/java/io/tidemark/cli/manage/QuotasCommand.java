@@ -133,16 +133,17 @@ public final class QuotasCommand implements Runnable {
         List<String> rates =
                 producer == consumer ? List.of(PRODUCER, CONSUMER) : List.of(producer ? PRODUCER : CONSUMER);
         ApiClient api = connection.connect();
-        if (find(api, body)
-                .filter(found -> found.stream()
-                        .map(WireJson::tree)
-                        .noneMatch(quota -> rates.stream().anyMatch(quota::hasNonNull)))
-                .isPresent()) {
+        Optional<List<QuotaData>> found = find(api, body);
+        if (found.isPresent() && found.get().stream().noneMatch(quota -> hasAny(quota, rates))) {
             throw new CommandFailure("There is no such quota. `tidemark quotas list` shows them.");
         }
         rates.forEach(body::putNull);
         alter(api, body);
         listing.say("Removed the quota.");
+    }
+
+    private static boolean hasAny(QuotaData quota, List<String> rates) {
+        return rates.stream().anyMatch(WireJson.tree(quota)::hasNonNull);
     }
 
     /** Returns empty if the user may not list quotas. */
@@ -175,10 +176,11 @@ public final class QuotasCommand implements Runnable {
         try {
             return api.bytes(call.repeatable());
         } catch (ApiRefusal e) {
-            throw e.status() != 404
-                    ? e
-                    : new CommandFailure("Only a server has quotas. For the API on Lambda,"
-                            + " set throttle or route_throttles in the Terraform module.");
+            if (e.status() != 404) {
+                throw e;
+            }
+            throw new CommandFailure("Only a server has quotas. For the API on Lambda,"
+                    + " set throttle or route_throttles in the Terraform module.");
         }
     }
 

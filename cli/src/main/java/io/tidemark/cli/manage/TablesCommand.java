@@ -163,9 +163,11 @@ public final class TablesCommand implements Runnable {
     }
 
     private static Optional<String> rowsWithError(TableData table) {
-        return Optional.of(table.rowsWithError())
-                .filter(rows -> rows > 0)
-                .map(rows -> "Rows with a value that does not match its column's type: " + rows + ". See the kafka_error column for the reason.");
+        if (table.rowsWithError() <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of("Rows with a value that does not match its column's type: " + table.rowsWithError()
+                + ". See the kafka_error column for the reason.");
     }
 
     /** There are no offsets if a partition cannot be read. */

@@ -141,7 +141,8 @@ public final class TopicsCommand implements Runnable {
                 ConfigChanges.of(options, List.of(), listing).values());
         values.putAll(ConfigChanges.of(configs, List.of(), listing).values());
         ApiClient api = connection.connect();
-        if (!api.createTopic(topic, partitions, values)) {
+        boolean isNew = api.createTopic(topic, partitions, values);
+        if (!isNew) {
             throw new CommandFailure("The topic " + topic + " already exists. Change it with tidemark topics configure.");
         }
         listing.say("Created the topic " + topic + ". Its retention is " + retentionOf(api, topic) + ".");
@@ -150,7 +151,10 @@ public final class TopicsCommand implements Runnable {
     private static String retentionOf(ApiClient api, String topic) {
         try {
             long ms = Long.parseLong(api.config(topic, "retention.ms").strip());
-            return ms < 0 ? "forever" : ms == 0 ? "0" : ConfigWords.of(Duration.ofMillis(ms));
+            if (ms < 0) {
+                return "forever";
+            }
+            return ms == 0 ? "0" : ConfigWords.of(Duration.ofMillis(ms));
         } catch (CommandFailure e) {
             return "unknown, because its configs cannot be read";
         }

@@ -108,8 +108,9 @@ final class TrimCommand implements Runnable {
         Optional<Instant> time = before.map(text -> times.parseCut("--before", text));
         ApiClient api = topics.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
-        offset.filter(typed -> typed.isAbsolute() || typed.number() < 0)
-                .ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
+        if (offset.isPresent() && (offset.get().isAbsolute() || offset.get().number() < 0)) {
+            PartitionRange.requireOne(ranges, "--before-offset");
+        }
         Optional<Map<Integer, Long>> atTime = time.map(first -> PartitionRange.offsetsAt(api, topic, ranges, first));
         List<Cut> cuts = ranges.stream()
                 .map(range -> new Cut(

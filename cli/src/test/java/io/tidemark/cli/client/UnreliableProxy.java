@@ -74,7 +74,7 @@ public final class UnreliableProxy implements AutoCloseable {
 
     /** Answers with this status, as a gateway does, if the test accepts the text "METHOD URL BODY". */
     public void refuse(int status, Predicate<String> test) {
-        this.refusal = request -> Optional.of(status).filter(any -> test.test(request));
+        this.refusal = request -> test.test(request) ? Optional.of(status) : Optional.empty();
     }
 
     /** Works like {@link #refuse(int, Predicate)}, with a message as API Gateway sends it. */
