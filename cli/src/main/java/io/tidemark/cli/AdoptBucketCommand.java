@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code tidemark adopt-bucket}: hands a bucket to a table, such as a restored one. */
+/** The command {@code tidemark adopt-bucket}, which transfers a bucket to a DynamoDB table, such as a restored one. */
 @Command(
         name = "adopt-bucket",
         description = "cut over to a restored DynamoDB table, and retire the old one",
@@ -44,7 +44,10 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class AdoptBucketCommand implements Callable<Integer> {
-    /** The name that {@code tidemark restore} gives a table, or that the manual suggests. */
+    /**
+     * Matches the name of a restored table, as {@code tidemark restore} creates it or as the manual suggests it. The
+     * first group is the name of the original table.
+     */
     private static final Pattern RESTORED_NAME = Pattern.compile("(.{3,})-restored(-\\d{8}T\\d{6}Z)?");
 
     @Spec
@@ -93,13 +96,13 @@ final class AdoptBucketCommand implements Callable<Integer> {
             throws StartupException {
         boolean isOwnerUnknown = log.ownership().mayHaveUnknownOwner();
         Optional<String> owner =
-                isOwnerUnknown ? sourceOf(text.table()) : log.ownership().otherOwnerName();
+                isOwnerUnknown ? originalTableOf(text.table()) : log.ownership().otherOwnerName();
         try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
-            Optional<ItemStore> named = Optional.ofNullable(old).map(AwsStores::items);
-            Optional<String> itsBucket = named.flatMap(table -> otherBucket(table, stores));
-            Optional<ItemStore> replaced = itsBucket.isEmpty() ? named.filter(log::replaces) : Optional.empty();
+            Optional<ItemStore> oldTable = Optional.ofNullable(old).map(AwsStores::items);
+            Optional<String> otherBucketOfOldTable = oldTable.flatMap(table -> otherBucket(table, stores));
+            Optional<ItemStore> replaced = otherBucketOfOldTable.isEmpty() ? oldTable.filter(log::replaces) : Optional.empty();
             requireObjects(log, stores, text, replaced);
-            if (isOwnerUnknown && replaced.isEmpty() && itsBucket.isEmpty() && !force) {
+            if (isOwnerUnknown && replaced.isEmpty() && otherBucketOfOldTable.isEmpty() && !force) {
                 throw unknownOwner();
             }
             ErasurePlanText erasures = new ErasurePlanText(log.planErasures(replaced));
@@ -115,8 +118,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
             });
             if (replaced.isPresent()) {
                 out.println("The table " + owner.orElseThrow() + " is retired.");
-            } else if (itsBucket.isPresent()) {
-                out.println("The table " + owner.orElseThrow() + " uses the bucket " + itsBucket.orElseThrow()
+            } else if (otherBucketOfOldTable.isPresent()) {
+                out.println("The table " + owner.orElseThrow() + " uses the bucket " + otherBucketOfOldTable.orElseThrow()
                         + ", so it stays in service.");
             } else if (isOwnerUnknown) {
                 out.println("No table was retired, because the bucket does not record which table used it.");
@@ -124,7 +127,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    private static Optional<String> sourceOf(String restoredTable) {
+    private static Optional<String> originalTableOf(String restoredTable) {
         Matcher name = RESTORED_NAME.matcher(restoredTable);
         return name.matches() ? Optional.of(name.group(1)) : Optional.empty();
     }
@@ -134,7 +137,10 @@ final class AdoptBucketCommand implements Callable<Integer> {
                 "the bucket does not record which table uses it, so that table cannot be retired," + " and would keep acknowledging writes. If maintenance has never run on the old" + " table, run it once to mark the bucket. Otherwise, stop all servers and functions" + " that use the old table, and add --force.");
     }
 
-    /** Any other failure must stop the command, because the table may still take writes. */
+    /**
+     * Returns null if the table has been deleted. Any other failure must stop the command, because a table that cannot
+     * be opened cannot be retired, and may still accept writes.
+     */
     private @Nullable AwsStores openUnlessDeleted(String table, RuntimeEnvironment environment)
             throws StartupException {
         try {
@@ -148,14 +154,17 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    /** A script needs {@code --yes} if a table with another bucket may be harmed, or if erased records may return. */
+    /**
+     * Asks for confirmation on a terminal. A script needs {@code --yes} only if the cutover may harm a table that uses
+     * a different bucket, or may bring back erased records.
+     */
     private void confirm(
             LogSwitch log,
             ItemAndObjectStores stores,
             String table,
             Optional<ItemStore> old,
             Optional<String> erasureRisk) {
-        String question = "Cut over to the table " + table + ", and drop all data that it does not contain?";
+        String prompt = "Cut over to the table " + table + ", and drop all data that it does not contain?";
         String effect = old.flatMap(ItemStore::tableName)
                 .map(name -> "The table " + name + " will reject all requests. ")
                 .orElse("");
@@ -170,12 +179,13 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
         erasureRisk.ifPresent(risks::add);
         if (risks.isEmpty()) {
-            confirmation.require(() -> effect + question);
+            confirmation.require(() -> effect + prompt);
         } else {
-            confirmation.requireConsent(effect + String.join(" ", risks), question);
+            confirmation.requireConsent(effect + String.join(" ", risks), prompt);
         }
     }
 
+    /** Returns the bucket that the table has recorded as its own, unless that is the bucket that is being adopted. */
     private static Optional<String> otherBucket(ItemStore table, ItemAndObjectStores stores) {
         return TableIdItem.readBucket(table)
                 .filter(name -> !stores.objects().bucketName().equals(Optional.of(name)));

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells the user what a cutover does to consumers and configs. Prints nothing about what stays the same. */
+/**
+ * Describes how a cutover affects subscriptions, queues, topic configs and consumer groups. It mentions only the things
+ * that change.
+ */
 final class CutoverText {
     private CutoverText() {}
 

@@ -21,28 +21,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Carries out {@code tidemark restore --data}: says what a restore would do, asks, restores, and reports. */
+/**
+ * Runs {@code tidemark restore --data}: previews the restore, asks for confirmation, restores the directory, and
+ * reports the result.
+ */
 record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvironment environment) {
     private record Preview(ReplacedLog.Kind replaced, ErasurePlanText erasures, RevertedSettings reverted) {}
 
     void run(Confirmation confirmation) throws IOException {
-        String absence = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
+        String missingDirectoryNote = Files.notExists(data) ? "The directory " + data + " did not exist. " : "";
         Preview preview = DirectoryRestore.inspect(data, backup, environment.clock(), this::preview);
         out.println(preview.erasures().count());
         CutoverText.of(preview.reverted()).forEach(out::println);
         out.flush();
-        String question = "Replace the data in " + data + " with " + backup + "?";
+        String prompt = "Replace the data in " + data + " with " + backup + "?";
         Optional<String> risk = preview.erasures().risk();
         String mismatch = describeMismatch(preview.replaced());
         if (risk.isPresent() || !mismatch.isEmpty()) {
-            confirmation.requireConsent((absence + mismatch + risk.orElse("")).strip(), question);
+            confirmation.requireConsent((missingDirectoryNote + mismatch + risk.orElse("")).strip(), prompt);
         } else {
-            confirmation.require(() -> question);
+            confirmation.require(() -> prompt);
         }
         List<String> effects = new ArrayList<>();
         Optional<Path> replaced = DirectoryRestore.run(
                 data, backup, environment.clock(), (copy, old) -> effects.addAll(describe(prepare(copy, old))));
-        out.println(absence + "Restored " + data + " from " + backup + ".");
+        out.println(missingDirectoryNote + "Restored " + data + " from " + backup + ".");
         effects.forEach(out::println);
         replaced.ifPresent(old -> out.println("The previous data is in " + old + ". Erasures do not apply to it, so delete it once you no longer need it. To roll back:\n  " + RestoreText.shell(
                         List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
@@ -57,7 +60,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         return new Preview(replaced.kind(), new ErasurePlanText(plan), reverted);
     }
 
-    /** Returns why the backup may be the wrong one for the directory; empty if it fits. */
+    /** Returns why the backup may be the wrong one for this directory, or an empty string if it looks right. */
     private static String describeMismatch(ReplacedLog.Kind replaced) {
         return switch (replaced) {
             case UNRELATED -> "The backup belongs to a different log: it has no topic in common with the directory. ";

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /** Tells the user which erasures a cutover repeats, and which ones it cannot repeat. */
 record ErasurePlanText(ErasurePlan plan) {
-    /** An erasure counts once for each key and topic. */
+    /** Returns a sentence with the number of repeated erasures. Each key counts once for each of its topics. */
     String count() {
         int total = plan.keysByTopic().values().stream().reduce(0, Integer::sum);
         String topics = plan.keysByTopic().entrySet().stream()
@@ -20,7 +20,7 @@ record ErasurePlanText(ErasurePlan plan) {
                 + (total == 0 ? "" : topics) + ".";
     }
 
-    /** Returns why erased records can come back; empty if they cannot. */
+    /** Returns a warning if the restore can bring back erased records, and empty otherwise. */
     Optional<String> risk() {
         if (plan.isComplete()) {
             return Optional.empty();

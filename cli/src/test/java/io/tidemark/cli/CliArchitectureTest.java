@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the order of the packages of the commands. */
+/** Checks the dependencies between the CLI's packages. */
 @Exhaustive
 final class CliArchitectureTest {
     /** Each package may use only the packages that are before it in this list. */

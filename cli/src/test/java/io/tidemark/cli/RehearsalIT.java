@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.Test;
 
 class RehearsalIT {
-    /** If it fails, the start script gets no class archive, and nothing but the speed shows that. */
+    /**
+     * If the rehearsal fails, the start script silently creates no class archive, and the only symptom is that commands
+     * start more slowly.
+     */
     @Test
-    void commandsAcceptTheCannedAnswer() {
+    void commandsAcceptTheCannedResponses() {
         assertThatCode(() -> Rehearsal.main(new String[0])).doesNotThrowAnyException();
     }
 }

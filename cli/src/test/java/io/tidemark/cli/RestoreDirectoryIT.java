@@ -134,7 +134,8 @@ class RestoreDirectoryIT {
             assertThat(run(server, "topics", "trim", "orders", "--offset=" + end, "--dry-run"))
                     .contains("\"deleted\":2,\"kept\":1");
             assertThat(run(server, "queues", "describe", "orders", "packers")).contains("\"lag\":3,");
-            // One receive claims consecutive offsets, so it ends at the jump. Nobody accepts its records.
+            // A receive request locks consecutive offsets, so it stops at the restore's offset gap. The test does not
+            // accept the records.
             String[] receive = {"receive", "orders", "packers", "-n", "3"};
             assertThat(run(server, "queues", receive).lines())
                     .satisfiesExactly(job -> assertJob(job, 0, "a"), job -> assertJob(job, 1, "b"));
@@ -223,7 +224,8 @@ class RestoreDirectoryIT {
 
     @Test
     void offsetsJumpIfTheDirectoryIsOlderThanTheBackup() throws Exception {
-        // The directory "backup" takes the part of an old snapshot. A follower has read further than both.
+        // The directory "backup" stands for an old snapshot, over which the copy "newer" is restored. A consumer has
+        // already read further than both of them.
         Path newer = root.resolve("newer");
         CommandResult.of("copy", "--data=" + data(), "--to-data=" + newer);
         String[] readOn = {"orders", "--format=value", "--cursor-file=" + root.resolve("cursor")};
@@ -303,7 +305,7 @@ class RestoreDirectoryIT {
         }
         assertThat(CommandResult.of("audit", "--data=" + data(), "--deep").out())
                 .contains("findings  none");
-        // A copy takes the records of the erasures along.
+        // The command copy also copies the history of erasures.
         Path moved = root.resolve("moved");
         CommandResult.of("copy", "--data=" + data(), "--to-data=" + moved, "--yes");
         assertThat(restore(moved, saved).out()).contains("repeats 2 erasures", "Restored");
@@ -363,7 +365,10 @@ class RestoreDirectoryIT {
         }
     }
 
-    /** The group is still in the backup's records (1), in the dropped ones (4), or at their end (5). */
+    /**
+     * The group's committed offset is among the backup's records (1), among the dropped records (4), or at the end of
+     * the dropped records (5).
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 4, 5})
     void groupThatIsYoungerThanTheBackupGetsEachRecordWrittenAfterTheRestore(long committed) throws Exception {
@@ -495,7 +500,7 @@ class RestoreDirectoryIT {
     }
 
     @Test
-    void backupOfAnotherLogChangesNothingWithoutConsent() throws Exception {
+    void backupOfAnotherLogChangesNothingWithoutConfirmation() throws Exception {
         Path other = root.resolve("other");
         try (LocalServer server = start(other)) {
             run(server, "topics", "create", "orders");

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the policy that the manual gives to whoever restores. Lambda takes its code from the same bucket. */
+/**
+ * Checks the IAM policy that the manual recommends for restores. The bucket also holds the code of the Lambda
+ * functions, which this policy must not be able to change.
+ */
 final class RestorePolicyTest {
     private static final String BUCKET = "arn:aws:s3:::orders-log-1234/";
     private static final String BATCHES = BUCKET + ObjectId.KEY_PREFIX + "*";

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.TypeConversionException;
 
-/** The clients and the web UI have their own parsers, and test them with the same file. */
+/**
+ * Tests the CLI's time parser with the shared file of cases. The clients and the web UI test their own parsers with the
+ * same file.
+ */
 final class SharedTimeCasesTest {
     private final TopicOptions.Retention durations = new TopicOptions.Retention();
     private final JsonNode cases;

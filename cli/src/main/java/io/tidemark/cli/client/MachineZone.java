@@ -17,11 +17,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The time zone of this machine. If {@code TZ} is not a name that Java knows, Java takes one offset from GMT for the
- * whole year, and it gives {@code GMT+2} the wrong sign. So this class reads such values itself.
+ * The time zone of this machine.
+ *
+ * <p>If {@code TZ} is not a name that Java knows, Java falls back to one fixed offset, which ignores daylight saving
+ * time. It also reads {@code GMT+2} with the opposite sign to POSIX. This class therefore parses such values itself.
  */
 public final class MachineZone {
-    /** In POSIX, the offset is what must be added to get UTC. So JST-9 is nine hours ahead of UTC. */
+    /**
+     * A POSIX value of {@code TZ} with a fixed offset. That offset is added to the local time to get UTC, so JST-9 is
+     * nine hours ahead of UTC.
+     */
     static final Pattern POSIX_OFFSET =
             Pattern.compile("(?:[A-Za-z]{3,}|<[-+\\w]+>)([-+]?)(\\d{1,2})(?::(\\d\\d))?(?::(\\d\\d))?");
 
@@ -38,14 +43,17 @@ public final class MachineZone {
         return ZONE.orElseThrow(() -> new CommandFailure("TZ is " + VARIABLE + ", which Java does not recognize as a time zone name or file." + " Set it to a time zone name, or add an option such as --zone Europe/Berlin."));
     }
 
-    /** Returns the time zone, or Java's guess. Call {@link #require} as soon as a result depends on it. */
+    /**
+     * Returns the time zone, or Java's guess if it is not known. A caller must use {@link #require} instead as soon as
+     * its result depends on the time zone.
+     */
     public static ZoneId orGuess() {
         return ZONE.orElseGet(ZoneId::systemDefault);
     }
 
     private static Optional<ZoneId> find() {
-        ZoneId ofJava = ZoneId.systemDefault();
-        return VARIABLE.isEmpty() || !ofJava.getId().startsWith("GMT") ? Optional.of(ofJava) : of(VARIABLE);
+        ZoneId javaDefault = ZoneId.systemDefault();
+        return VARIABLE.isEmpty() || !javaDefault.getId().startsWith("GMT") ? Optional.of(javaDefault) : of(VARIABLE);
     }
 
     static Optional<ZoneId> of(String variable) {
@@ -64,7 +72,7 @@ public final class MachineZone {
         }
     }
 
-    /** Takes a match of {@link #POSIX_OFFSET}. */
+    /** Returns the offset from UTC that a match of {@link #POSIX_OFFSET} describes. */
     static ZoneOffset offsetOf(Matcher posix) {
         int seconds = number(posix, 2) * 3_600 + number(posix, 3) * 60 + number(posix, 4);
         return ZoneOffset.ofTotalSeconds(posix.group(1).equals("-") ? seconds : -seconds);
@@ -74,13 +82,19 @@ public final class MachineZone {
         return Integer.parseInt(Objects.requireNonNullElse(match.group(group), "0"));
     }
 
-    /** An offset alone, such as +02:00, is no name. Other programs take it for UTC. */
+    /**
+     * Returns the time zone with this name. A bare offset such as +02:00 is not accepted, because other programs treat
+     * that value of {@code TZ} as UTC.
+     */
     private static Optional<ZoneId> named(String name) {
         boolean isKnown = ZoneId.getAvailableZoneIds().stream().anyMatch(name::equalsIgnoreCase);
         return isKnown ? Optional.of(ZoneNames.find(name)) : Optional.empty();
     }
 
-    /** The content counts more than the name, because a container can mount the file of its host over any other. */
+    /**
+     * Returns the time zone that a file describes. The file's content takes precedence over its path, because a
+     * container can mount the host's time zone file over a file with the name of a different time zone.
+     */
     private static Optional<ZoneId> ofFile(Path file) throws IOException {
         Optional<ZoneId> named = namedByPath(file);
         if (Files.notExists(file) && named.isEmpty() && file.endsWith("etc/localtime")) {
@@ -95,14 +109,15 @@ public final class MachineZone {
         named.ifPresent(candidates::add);
         candidates.add(ZoneId.of("UTC"));
         Stream<ZoneId> all = ZoneId.getAvailableZoneIds().stream().sorted().map(ZoneId::of);
-        // No zone fits if Java has another version of the time zone database than the system.
+        // If Java and the system have different versions of the time zone database, it is possible that no time zone
+        // matches the content. The path is then the best guess.
         return Stream.concat(candidates.stream(), all)
-                .filter(content.get()::fits)
+                .filter(content.get()::matches)
                 .findFirst()
                 .or(() -> named);
     }
 
-    /** Returns the zone that the path names, or one of the links that it leads through. */
+    /** Returns the time zone whose name is in the path, or in the target of a symbolic link that it leads to. */
     private static Optional<ZoneId> namedByPath(Path file) throws IOException {
         Path target = file;
         for (int links = 0; links < MAX_LINKS; links++) {

@@ -7,13 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The exact number of records that a selection has.
+ * The exact number of records that match a selection. It is read from a histogram with a single bucket.
  *
- * @param histogram the last response for a histogram with one bucket
- * @param isHeldBack whether an open transaction may hold back further records of the range
+ * @param histogram the last page of that histogram
+ * @param isHeldBack whether an open transaction may be hiding more records in the range
  */
 public record RecordCount(HistogramData histogram, boolean isHeldBack) {
-    /** @param selection the query parameters of a histogram that select records */
+    /** @param selection the histogram's query parameters that select the records */
     public static RecordCount of(ApiClient api, String topic, Map<String, String> selection) {
         Map<String, String> query = new HashMap<>(selection);
         query.put("buckets", "1");

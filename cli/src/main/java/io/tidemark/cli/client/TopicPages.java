@@ -8,22 +8,25 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Fetches pages of the time ranges of a topic. Thread-safe. */
+/** Fetches pages of records from a time range of one topic. Thread-safe. */
 public final class TopicPages {
-    /** With these formats, keys and values arrive byte for byte. */
+    /** The query parameters with which a JSON page returns keys and values byte for byte. */
     public static final Map<String, String> FORMATS = Map.of("key_format", "string", "value_format", "string");
 
     private final ApiClient api;
     private final String topic;
     private volatile Form form;
 
-    /** How pages come. The binary form is much faster, but has no decoded records. */
+    /**
+     * The format in which pages are requested. The binary format is much faster than JSON, but it does not decode
+     * records that have a schema.
+     */
     public enum Form {
         /** Binary, for a caller that needs only the stored bytes. */
         RAW,
-        /** Binary, until a record may have a schema. */
+        /** Binary, until a page has a record that may have a schema or is too large. From then on, JSON. */
         TEXT,
-        /** The same, but a record does not keep its whole page in memory. */
+        /** Like {@link #TEXT}, but each record is copied, so that keeping it does not keep its whole page in memory. */
         COPIED,
         JSON
     }
@@ -46,7 +49,7 @@ public final class TopicPages {
         return fetch(api, query, Map.of());
     }
 
-    /** Works like {@link #fetch}, but waits out an outage. */
+    /** Works like {@link #fetch}, but keeps retrying during a short outage of the API. */
     public Page fetchLater(JsonNode query) {
         return fetch(api.patient(), query, Map.of());
     }

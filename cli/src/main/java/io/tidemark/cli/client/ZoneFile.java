@@ -19,11 +19,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 
 /**
- * The offsets in a time zone file such as /etc/localtime (TZif, RFC 8536). The file does not have the name of its zone.
+ * The UTC offsets in a time zone file such as /etc/localtime (TZif, RFC 8536). Such a file does not contain the name of
+ * its time zone, so the name can only be found by comparing offsets.
  *
- * @param offsets the offset in seconds, by the epoch second at which it begins
- * @param laterOffset the standard offset after the last change
- * @param hasLaterDst whether daylight saving time continues after the last change
+ * @param offsets each UTC offset in seconds, keyed by the epoch second from which it applies
+ * @param laterOffset the standard offset after the last transition in the file
+ * @param hasLaterDst whether daylight saving time continues after the last transition in the file
  */
 record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boolean hasLaterDst) {
     private static final int MAGIC = 0x545a6966;
@@ -31,15 +32,15 @@ record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boo
     private static final int BYTES_BEFORE_COUNTS = 20;
     private static final int TYPE_BYTES = 6;
 
-    /** How many items of each kind a block of the file has, in the order of its header. */
-    private record Counts(int utcFlags, int standardFlags, int leapSeconds, int changes, int types, int nameBytes) {
+    /** The header of a data block, which gives the number of entries of each kind in that block. */
+    private record Counts(int utcFlags, int standardFlags, int leapSeconds, int transitions, int types, int nameBytes) {
         static Counts read(ByteBuffer file) {
             file.position(file.position() + BYTES_BEFORE_COUNTS);
             return new Counts(file.getInt(), file.getInt(), file.getInt(), file.getInt(), file.getInt(), file.getInt());
         }
 
         int blockBytes(int timeBytes) {
-            return changes * (timeBytes + 1)
+            return transitions * (timeBytes + 1)
                     + types * TYPE_BYTES
                     + nameBytes
                     + leapSeconds * (timeBytes + 4)
@@ -48,7 +49,7 @@ record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boo
         }
     }
 
-    /** Returns empty unless the path leads to such a file. */
+    /** Returns empty if the path is not a valid time zone file. */
     static Optional<ZoneFile> read(Path path) throws IOException {
         if (!Files.isRegularFile(path) || Files.size(path) > MAX_FILE_BYTES) {
             return Optional.empty();
@@ -60,7 +61,10 @@ record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boo
         }
     }
 
-    /** The file has a block with times of 32 bits, one with times of 64 bits, and a value of TZ for later times. */
+    /**
+     * A file has three parts: a data block with 32-bit times, which is skipped, a data block with 64-bit times, and a
+     * POSIX {@code TZ} string for the times after the last transition.
+     */
     private static Optional<ZoneFile> decode(ByteBuffer file) {
         if (file.getInt(0) != MAGIC) {
             return Optional.empty();
@@ -68,11 +72,11 @@ record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boo
         int oldBlockBytes = Counts.read(file).blockBytes(Integer.BYTES);
         Counts counts = Counts.read(file.position(file.position() + oldBlockBytes));
         int times = file.position();
-        int typeNumbers = times + counts.changes() * Long.BYTES;
-        int types = typeNumbers + counts.changes();
+        int typeNumbers = times + counts.transitions() * Long.BYTES;
+        int types = typeNumbers + counts.transitions();
         NavigableMap<Long, Integer> offsets = new TreeMap<>();
         offsets.put(Long.MIN_VALUE, file.getInt(types));
-        for (int i = 0; i < counts.changes(); i++) {
+        for (int i = 0; i < counts.transitions(); i++) {
             int type = Byte.toUnsignedInt(file.get(typeNumbers + i));
             offsets.put(file.getLong(times + i * Long.BYTES), file.getInt(types + type * TYPE_BYTES));
         }
@@ -85,8 +89,11 @@ record ZoneFile(NavigableMap<Long, Integer> offsets, ZoneOffset laterOffset, boo
         return Optional.of(new ZoneFile(offsets, MachineZone.offsetOf(standard), standard.end() < later.length()));
     }
 
-    /** Returns whether the zone has the same offsets since 1970. A record cannot be older. */
-    boolean fits(ZoneId zone) {
+    /**
+     * Returns whether the time zone has had the same offsets as this file since 1970. Earlier times do not matter,
+     * because no record has an older timestamp.
+     */
+    boolean matches(ZoneId zone) {
         ZoneRules rules = zone.getRules();
         if (hasLaterDst == rules.getTransitionRules().isEmpty()) {
             return false;

@@ -13,12 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Changes of one topic. The API says which of them need consent, and one question before the first covers them all. */
+/**
+ * A set of changes to one topic. Each change is first validated by the API, which reports whether it requires
+ * confirmation. The user then confirms all of them at once, before the first one is applied.
+ */
 final class ConsentedChanges {
     private final ApiClient api;
     private final String topic;
     private final List<String> reasons = new ArrayList<>();
-    private final List<Consent> needed = new ArrayList<>();
+    private final List<Consent> neededConfirmations = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
 
     ConsentedChanges(ApiClient api, String topic) {
@@ -31,24 +34,24 @@ final class ConsentedChanges {
         ApiCall call(boolean validateOnly, Optional<List<Consent>> allow);
     }
 
-    ConsentedChanges configure(ConfigChanges configs, Runnable report) {
+    ConsentedChanges configure(ConfigChanges configs, Runnable onApplied) {
         String path = ApiCall.topicPath(topic) + "/configs:alter";
         return add(
                 (validateOnly, allow) -> ApiCall.json(
                                 "POST", path, new TopicConfigChanges(configs.data(), validateOnly, allow))
                         .repeatable(),
-                report);
+                onApplied);
     }
 
     /** The call is not repeatable: after a lost response, the same number of partitions would be rejected. */
-    ConsentedChanges grow(int partitions, Runnable report) {
+    ConsentedChanges grow(int partitions, Runnable onApplied) {
         String path = ApiCall.topicPath(topic);
         return add(
                 (validateOnly, allow) -> ApiCall.json("PATCH", path, new TopicChange(partitions, validateOnly, allow)),
-                report);
+                onApplied);
     }
 
-    private ConsentedChanges add(Change change, Runnable report) {
+    private ConsentedChanges add(Change change, Runnable onApplied) {
         List<Consent> allowed = new ArrayList<>();
         try {
             api.bytes(change.call(/* validateOnly= */ true, Optional.of(List.of()))
@@ -60,16 +63,16 @@ final class ConsentedChanges {
             e.body().needs().forEach(need -> reasons.add(need.reason()));
             e.body().needs().stream().map(ProblemData.Need::allow).distinct().forEach(allowed::add);
         }
-        needed.addAll(allowed);
+        neededConfirmations.addAll(allowed);
         changes.add(() -> {
             api.bytes(change.call(/* validateOnly= */ false, Optional.of(allowed)));
-            report.run();
+            onApplied.run();
         });
         return this;
     }
 
     boolean needs(Consent consent) {
-        return needed.contains(consent);
+        return neededConfirmations.contains(consent);
     }
 
     void run(Confirmation confirmation) {

@@ -30,37 +30,45 @@ import java.util.function.UnaryOperator;
  * @param commandFor returns the command that erases the key from a topic
  */
 record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryOperator<String> commandFor) {
-    /** The origin of a record that is too large for HTTP. It may be a dead letter of this topic. */
+    /**
+     * Stands for the origin of a record that is too large for HTTP, and whose headers therefore cannot be read. Such a
+     * record may be a dead letter of this topic.
+     */
     private static final String TOO_LARGE = "an unknown topic";
 
     /**
-     * @param partitions those with dead letters of the key, and no erasure request for it yet
-     * @param origins the topics whose rows leave the table; empty for all
+     * A topic whose records or Iceberg table may contain the key.
+     *
+     * @param partitions the partitions that have dead letters with the key, and no erasure request for it yet
+     * @param origins the source topics whose rows are removed from the Iceberg table, or empty to remove all rows with
+     *     the key
      */
     record Copy(String name, Set<Integer> partitions, boolean hasTable, Set<String> origins) {}
 
     /**
-     * @param hasDeadLetterTopics whether a queue or a subscription can be writing a dead letter
-     * @param leftovers a sentence for each place in which the key can stay
+     * @param hasDeadLetterTopics whether a queue or a subscription may be writing a dead letter right now
+     * @param leftovers one message for each topic or table in which the key may remain
      */
     record Outcome(boolean hasDeadLetterTopics, List<String> leftovers) {}
 
     /**
-     * The topics that can have a copy of the key.
+     * The topics that may contain a copy of the key.
      *
-     * @param hasHidden whether there are more, which the caller may not see
+     * @param hasHidden whether there are more such topics, which the caller does not have permission to see
      */
     private record Candidates(List<String> withTable, List<String> withDeadLetters, boolean hasHidden) {}
 
     /**
-     * Passes each copy to the action: first the topic itself, then the topics with its dead letters, then those with
-     * dead letters of these. Each topic is searched only after the action has run for the topics that feed it.
+     * Passes each copy to the action: first the topic itself, then its dead-letter topics, then their dead-letter
+     * topics, and so on. A topic is searched only after the action has run for the topics whose dead letters it
+     * receives.
      */
     Outcome walk(Consumer<Copy> action) {
         List<String> failures = new ArrayList<>();
         Set<String> visited = new HashSet<>();
         while (true) {
-            // Each round lists the topics again, because a dead letter can create its topic meanwhile.
+            // Each round lists the topics again, because a dead-letter topic is created when its first record is
+            // written, which can happen at any time.
             Candidates candidates;
             try {
                 candidates = listCandidates();
@@ -72,7 +80,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             if (visited.isEmpty()) {
                 visit(topic, Set.of(), candidates, visited, guarded);
             }
-            // A failed search counts only in the last round. Until then, more origins can turn out to be ours.
+            // A search fails if it also finds dead letters from unrelated topics. That counts only in the last round,
+            // because until then those topics can turn out to be copies too.
             List<String> failedSearches = new ArrayList<>();
             int visitedBefore = visited.size();
             for (String name : candidates.withDeadLetters()) {
@@ -103,7 +112,10 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         action.accept(new Copy(name, partitions, candidates.withTable().contains(name) && !isShared(name), Set.of()));
     }
 
-    /** Handles the Iceberg tables of shared and of deleted dead-letter topics. Returns where the key can stay. */
+    /**
+     * Handles the Iceberg tables of dead-letter topics that are shared or have been deleted. Returns a message for each
+     * table in which the key may remain.
+     */
     private List<String> visitOtherTables(Candidates candidates, Set<String> origins, Consumer<Copy> action) {
         List<String> failures = new ArrayList<>();
         for (String name : candidates.withTable()) {
@@ -121,10 +133,12 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     }
 
     /**
-     * Searches a dead-letter topic for the key, and returns the partitions that have dead letters from the sources.
-     * Returns empty if the topic has no copy of the key. A topic without such dead letters still counts, with no
-     * partitions, if it belongs to one of our subscriptions or if an earlier run has erased the key there. Its Iceberg
-     * table and its own dead letters can still have the key.
+     * Searches a dead-letter topic for the key, and returns the partitions that have dead letters from the source
+     * topics. Returns empty if the topic is not a copy.
+     *
+     * <p>A topic without such dead letters still counts as a copy, with no partitions, if it belongs to a subscription
+     * of this topic, or if an earlier run has erased the key there. The reason is that its Iceberg table and its own
+     * dead letters can still contain the key.
      */
     private Optional<Set<Integer>> search(String name, Set<String> sources, List<String> leftovers) {
         Map<Integer, Set<String>> origins = new TreeMap<>();
@@ -137,25 +151,28 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 if (record.hasValue() || record.origin().isPresent()) {
                     origins.computeIfAbsent(record.partition(), any -> new HashSet<>())
                             .add(origin);
-                } else if (KeyCounts.hasOrder(api, name, record.partition(), record.offset())) {
+                } else if (KeyCounts.hasErasureRequest(api, name, record.partition(), record.offset())) {
                     origins.put(record.partition(), new HashSet<>());
                 }
             });
             origins.values().forEach(others::addAll);
-            boolean hasOurs = others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
+            boolean hasRecordsFromSources = others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
             others.removeAll(sources);
             others.remove(name);
-            if (hasOurs && !others.isEmpty()) {
+            if (hasRecordsFromSources && !others.isEmpty()) {
                 throw new CommandFailure("That topic also has records with this key from " + String.join(", ", others) + ".");
             }
-            boolean isOurs = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
+            boolean isRelated = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
             origins.values().removeIf(Set::isEmpty);
-            isCopy.set(hasOurs || (isOurs && origins.isEmpty()));
+            isCopy.set(hasRecordsFromSources || (isRelated && origins.isEmpty()));
         });
         return isCopy.get() ? Optional.of(origins.keySet()) : Optional.empty();
     }
 
-    /** The Iceberg table of such a topic can have dead letters of any topic, also those that retention has deleted. */
+    /**
+     * Returns whether this is the dead-letter topic of a queue's group, which any topic can write to. Its Iceberg table
+     * can contain dead letters of any topic, including dead letters that retention has deleted from the topic.
+     */
     private boolean isShared(String name) {
         return DeadLetterNames.isForQueues(name) && !name.equals(topic) && !DeadLetterNames.descendsFrom(name, topic);
     }
@@ -177,7 +194,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         });
     }
 
-    /** Returns what an erasure removes from a copy, for the confirmation. */
+    /** Returns a description of what an erasure would remove from a copy, for the confirmation prompt. */
     List<String> describe(Copy copy) {
         List<String> parts = new ArrayList<>();
         if (!copy.partitions().isEmpty()) {
@@ -197,12 +214,12 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         try {
             step.run();
         } catch (CommandFailure e) {
-            String place = name.equals(topic) ? "the table of " + name : name;
-            leftovers.add("The key may remain in " + place + ". " + e.getMessage() + " To erase all of the key's records there, run: " + commandFor.apply(name));
+            String location = name.equals(topic) ? "the table of " + name : name;
+            leftovers.add("The key may remain in " + location + ". " + e.getMessage() + " To erase all of the key's records there, run: " + commandFor.apply(name));
         }
     }
 
-    /** A second erasure request does no harm, so it needs no idempotency key. */
+    /** Sends an erasure request. Sending it twice does no harm, so it is retried without an idempotency key. */
     <T extends Record> T send(String name, ObjectNode body, Class<T> response) {
         body.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
         return api.call(

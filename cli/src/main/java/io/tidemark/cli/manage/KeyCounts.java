@@ -127,10 +127,10 @@ final class KeyCounts {
 
     /** Returns whether the last record of the key is a tombstone that will remove the others. */
     boolean isErased(int partition, InPartition found) {
-        return found.endsWithTombstone() && hasOrder(api, topic, partition, found.lastOffset());
+        return found.endsWithTombstone() && hasErasureRequest(api, topic, partition, found.lastOffset());
     }
 
-    static boolean hasOrder(ApiClient api, String topic, int partition, long offset) {
+    static boolean hasErasureRequest(ApiClient api, String topic, int partition, long offset) {
         return api.find(ApiCall.topicPath(topic) + "/partitions/" + partition, PartitionData.class)
                 .flatMap(PartitionData::erasures)
                 .flatMap(PartitionData.Erasures::offsets)

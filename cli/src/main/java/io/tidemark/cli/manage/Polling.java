@@ -6,7 +6,7 @@ import io.tidemark.cli.client.Listing;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Waits for a subscription or a queue. */
+/** Polls the API until a subscription or a queue reaches a certain state. */
 final class Polling {
     private Polling() {}
 
@@ -21,10 +21,14 @@ final class Polling {
         return response;
     }
 
-    /** Whether the function of a subscription or a queue is paused, and whether a call may still be running. */
+    /** Whether the function of a subscription or a queue is paused, and whether an invocation may still be running. */
     record Pause(boolean isPaused, boolean isCalling) {}
 
-    /** @param paused the response to the request for the pause */
+    /**
+     * Waits until a paused function has no running invocation. Throws if someone resumes it in the meantime.
+     *
+     * @param paused the response to the pause request
+     */
     static <T extends Record> void untilLastCall(
             ApiClient api, String path, Class<T> type, T paused, Function<T, Pause> pauseOf, Listing listing)
             throws InterruptedException {

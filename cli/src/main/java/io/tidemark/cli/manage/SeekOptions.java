@@ -16,7 +16,10 @@ import java.util.function.ToLongFunction;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What the seeks of groups, subscriptions and queues share: the dry run, the consent and the report. A mixin. */
+/**
+ * A picocli mixin with the dry run, the confirmation and the report that the seek commands of groups, subscriptions and
+ * queues have in common.
+ */
 final class SeekOptions {
     private static final List<Consent> SKIP = List.of(Consent.SKIP_RECORDS);
 
@@ -29,22 +32,30 @@ final class SeekOptions {
     @Mixin
     ZoneOption times = new ZoneOption();
 
-    /** Parses the time now, and returns the call that seeks a subscription or a queue to it with a list {@code allow}. */
+    /**
+     * Returns a function that builds the seek request of a subscription or a queue, given the effects that the user has
+     * confirmed. The time is parsed immediately, so an invalid one fails before any request is sent.
+     */
     Function<List<Consent>, ApiCall> callToTime(String path, String typed) {
         String time = SeekTarget.of(typed, times);
         return allow -> ApiCall.json("POST", path + ":seek", Seek.toTime(time, dryRun, allow))
                 .repeatable();
     }
 
-    /** Returns the list {@code allow} for a seek to this time. The word "latest" itself confirms skipping all records. */
+    /**
+     * Returns the effects that the typed time confirms by itself. A user who types "latest" clearly intends to skip all
+     * records, and is not asked again.
+     */
     static List<Consent> allowedBy(String typed) {
         return typed.matches(TypedOffset.END_WORDS) ? SKIP : List.of();
     }
 
     /**
-     * Sends a seek, and reports its effect. The request names no distance, so it can be repeated.
+     * Sends a seek request, asks for confirmation if the API requires it, and reports the effect. The request has an
+     * absolute target, so it is safe to retry.
      *
-     * @param send sends the request with this list {@code allow}
+     * @param allowed the effects that the user has already confirmed
+     * @param send sends the request with the given confirmed effects in its {@code allow} field
      */
     void run(List<Consent> allowed, Function<List<Consent>, List<Move>> send, String noun, Listing listing) {
         List<Move> moves;

@@ -72,7 +72,7 @@ final class DeliveryCommandsIT {
 
     @ParameterizedTest
     @CsvSource({"subscriptions,subscription,a a-mail", "queues,queue,b b-mail", "groups,group,c-mail c"})
-    void seekToATimeThatSkipsWaitingRecordsNeedsConsent(String command, String noun, String names) {
+    void seekToATimeThatSkipsWaitingRecordsNeedsConfirmation(String command, String noun, String names) {
         String topic = names.replaceAll(" ?.-mail ?", "");
         run("topics create " + topic);
         switch (noun) {
@@ -138,7 +138,7 @@ final class DeliveryCommandsIT {
     }
 
     @Test
-    void createSaysIfAQueueHasGotNoWait() {
+    void createWarnsIfAQueueHasNoRetryBackoff() {
         run("topics create hasty");
         assertThat(run("queues create hasty patient").err()).isEmpty();
         assertThat(run("queues create hasty hasty --retry-backoff-ms 0").err()).isEmpty();
@@ -147,7 +147,7 @@ final class DeliveryCommandsIT {
     }
 
     @Test
-    void replayWhoseAnswerIsLostIsNotStartedAgain() throws IOException {
+    void replayWhoseResponseIsLostIsNotStartedAgain() throws IOException {
         run("write once tea");
         run("subscriptions create once s" + option);
         List<String> starts = new CopyOnWriteArrayList<>();
@@ -181,7 +181,7 @@ final class DeliveryCommandsIT {
     }
 
     @Test
-    void newGroupHasNoWaitingRecordsAndSoNeedsNoConsent() {
+    void newGroupHasNoWaitingRecordsAndSoNeedsNoConfirmation() {
         run("write early tea --time 2026-05-20T12:00:00Z");
 
         assertThat(run("groups seek newcomer early --to -1h").out()).contains("\"offset\":1");

@@ -135,7 +135,7 @@ final class EraseAndRestoreIT {
                 .erasures();
     }
 
-    /** Leaves out tombstones. */
+    /** Returns the values of the records, without tombstones. */
     private static List<String> values(TestEnvironment log) {
         return run(log, "read orders --format value")
                 .out()

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** KEY stands for a key that no other test has. */
+/** In the command lines of these tests, KEY is replaced with a key that no other test uses. */
 final class EraseCopiesIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
@@ -59,8 +59,8 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void lettersOfADeletedQueueGoAlthoughTheTopicHasLostTheRecord() {
-        createWithLetters("TOPIC", "TOPIC-g");
+    void deadDeadLettersOfADeletedQueueGoAlthoughTheTopicHasLostTheRecord() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
         run("queues delete TOPIC TOPIC-g");
         run("topics trim TOPIC -p 0 -o 2 -y");
 
@@ -76,8 +76,8 @@ final class EraseCopiesIT {
     @Test
     @Exhaustive
     void queuesWithOneNameOnTwoTopicsLoseOnlyTheDeadLettersOfTheErasedTopic() {
-        createWithLetters("TOPIC-first", "TOPIC-g");
-        createWithLetters("TOPIC", "TOPIC-g");
+        createWithDeadLetters("TOPIC-first", "TOPIC-g");
+        createWithDeadLetters("TOPIC", "TOPIC-g");
 
         run("erase TOPIC -k KEY -y");
         SERVER.runMaintenance();
@@ -89,7 +89,7 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void recordAndTombstoneThatAreRejectedAfterTheErasureBecomeNoLetters() {
+    void recordAndTombstoneThatAreRejectedAfterTheErasureBecomeNoDeadLetters() {
         run("topics create TOPIC -p 1");
         run("queues create TOPIC TOPIC-g");
         run("write TOPIC secret -k KEY");
@@ -103,8 +103,8 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void lettersOfLettersGoToo() {
-        createWithLetters("TOPIC", "TOPIC-g");
+    void deadDeadLettersOfDeadLettersGoToo() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
         run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
         rejectAll("dlq.TOPIC-g", "TOPIC-a");
         assertThat(values("dlq.TOPIC-a")).contains("secret");
@@ -117,11 +117,11 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void sameKeyInTheLettersOfAnotherTopicStays() {
-        createWithLetters("TOPIC", "TOPIC-g");
-        createWithLetters("TOPIC.eu", "TOPIC-eu");
-        writeLetter("TOPIC.billing.dead", "tidemark-topic", "TOPIC");
-        writeLetter("TOPIC.eu.billing.dead", "tidemark-topic", "TOPIC.eu");
+    void sameKeyInTheDeadLettersOfAnotherTopicStays() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
+        createWithDeadLetters("TOPIC.eu", "TOPIC-eu");
+        writeDeadLetter("TOPIC.billing.dead", "tidemark-topic", "TOPIC");
+        writeDeadLetter("TOPIC.eu.billing.dead", "tidemark-topic", "TOPIC.eu");
 
         run("erase TOPIC -k KEY -y");
         SERVER.runMaintenance();
@@ -134,8 +134,8 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void lettersOfTwoTopicsWithTheKeyFailUntilThePrintedCommandHasRun() {
-        createWithLetters("TOPIC", "TOPIC-g");
+    void deadDeadLettersOfTwoTopicsWithTheKeyFailUntilThePrintedCommandHasRun() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
         run("write dlq.TOPIC-g theirs -k KEY --header __dlq.errors.topic=invoices");
 
         CommandResult result = result("erase TOPIC -k KEY -y");
@@ -156,8 +156,8 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void secondRunFollowsLettersThatAStoppedOneHasOrdered() {
-        createWithLetters("TOPIC", "TOPIC-g");
+    void secondRunFollowsDeadLettersWhoseErasureAnInterruptedRunRequested() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
         run("queues create dlq.TOPIC-g TOPIC-a --start earliest");
         rejectAll("dlq.TOPIC-g", "TOPIC-a");
         for (String name : List.of("TOPIC", "dlq.TOPIC-g")) {
@@ -175,8 +175,8 @@ final class EraseCopiesIT {
 
     @Test
     @Exhaustive
-    void lastSearchOfTheLettersWaitsForOneThatIsBeingWritten() {
-        createWithLetters("TOPIC", "TOPIC-g");
+    void lastSearchOfTheDeadLettersWaitsForOneThatIsBeingWritten() {
+        createWithDeadLetters("TOPIC", "TOPIC-g");
 
         run("erase TOPIC -k KEY -y");
 
@@ -184,7 +184,7 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void tableOfLettersThatAreGoneLosesOnlyTheRowsFromTheTopic() {
+    void tableOfDeadLettersThatAreGoneLosesOnlyTheRowsFromTheTopic() {
         TestEnvironment log =
                 logWithTables("TOPIC.mail.dead", "TOPIC.mail.dead.again.dead", "TOPIC.eu.mail.dead", "dlq.packers");
 
@@ -200,7 +200,7 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void tableOfAQueueWithLettersLosesThemAndTheirTombstoneButNoRowOfAnotherTopic() {
+    void tableOfAQueueWithDeadLettersLosesThemAndTheirTombstoneButNoRowOfAnotherTopic() {
         TestEnvironment log = logWithTables("dlq.packers", "dlq.others");
 
         CommandResult result = resultIn(
@@ -215,7 +215,7 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void eraseOfTheLettersThemselvesTakesTheRowsOfAllTopics() {
+    void eraseOfTheDeadLettersThemselvesTakesTheRowsOfAllTopics() {
         TestEnvironment log = logWithTables("dlq.packers", "dlq.packers.mail.dead");
 
         assertThat(resultIn(log, "erase dlq.packers -k KEY -y").status()).isZero();
@@ -253,7 +253,7 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void deletedTopicFailsAndNamesTheCure() {
+    void deletedTopicFailsAndSaysWhatToDo() {
         CommandResult result = result("erase TOPIC -k KEY -y");
 
         assertThat(result.status()).isOne();
@@ -261,7 +261,7 @@ final class EraseCopiesIT {
     }
 
     @Test
-    void tableOfADeletedTopicOfLettersFailsUntilThatTopicIsCreatedAgain() {
+    void tableOfADeletedTopicOfDeadLettersFailsUntilThatTopicIsCreatedAgain() {
         TestEnvironment log = logWithTables("TOPIC.mail.dead", "dlq.packers");
         Stream.of("TOPIC.mail.dead", "dlq.packers")
                 .forEach(name -> log.process().topics().delete(new TopicName(named(name))));
@@ -301,7 +301,10 @@ final class EraseCopiesIT {
         assertThat(tablesWithARequest(log)).hasSize(1).doesNotContain(damaged);
     }
 
-    /** Returns a log with TOPIC, in which a run has found no obstacle in the tables of these topics. */
+    /**
+     * Returns a log that has TOPIC and the given topics. Each of the given topics has an Iceberg table, for which a
+     * table update has reported that nothing prevents an erasure.
+     */
     private TestEnvironment logWithTables(String... names) {
         TestEnvironment log = new TestEnvironment(1);
         Stream.of(names).forEach(name -> log.create(named(name), 1, Map.of("tidemark.table.enable", "true")));
@@ -352,7 +355,7 @@ final class EraseCopiesIT {
                 .asLong();
     }
 
-    private void createWithLetters(String name, String group) {
+    private void createWithDeadLetters(String name, String group) {
         run("topics create " + name + " -p 1");
         run("queues create " + name + " " + group);
         run("write " + name + " secret -k KEY");
@@ -360,7 +363,7 @@ final class EraseCopiesIT {
         rejectAll(name, group);
     }
 
-    private void writeLetter(String name, String header, String origin) {
+    private void writeDeadLetter(String name, String header, String origin) {
         run("topics create " + name + " -p 1");
         run("write " + name + " secret -k KEY --header " + header + "=" + origin);
     }
@@ -376,18 +379,18 @@ final class EraseCopiesIT {
     }
 
     private String send(String method, String path, String body) {
-        HttpResponse<String> answer = HTTP.sendAsync(
+        HttpResponse<String> response = HTTP.sendAsync(
                         HttpRequest.newBuilder(URI.create(url + named(path)))
                                 .header("Content-Type", "application/json")
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())
                 .join();
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 
-    /** Leaves out tombstones. */
+    /** Returns the values of the topic's records, without tombstones. */
     private List<String> values(String name) {
         return run("read " + name + " --format value")
                 .out()

@@ -22,10 +22,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives the idempotent handler of the manual the events of a real subscription, and a table of the emulator. */
+/**
+ * Runs the manual's idempotent handler with the events of a real subscription, against a DynamoDB table in the
+ * emulator.
+ */
 @NeedsAws
 final class IdempotentHandlerIT {
-    /** Each argument names an event, and the sign with which the handler computes. Prints the total after each call. */
+    /**
+     * A script that invokes the handler once for each argument, and prints the total after each invocation. An argument
+     * is the number of an event, followed by the arithmetic operator that the handler uses for it.
+     */
     private static final String CALLS = """
             import json, pathlib, sys, uuid, boto3
             name = f"totals-{uuid.uuid4()}"
