@@ -52,6 +52,10 @@ import picocli.CommandLine.TypeConversionException;
 public final class Main {
     private static final int HELP_WIDTH = 100;
 
+    /** The labels of the positional arguments that name a resource, each with its wording in an error message. */
+    private static final Map<String, String> NAME_ARGUMENTS =
+            Map.of("TOPIC", "topic name", "GROUP", "group name", "SUBJECT", "subject name", "NAME", "name");
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -196,14 +200,24 @@ public final class Main {
                     throw new ParameterException(command, "blank value", option, "");
                 }
             }
+            refuseEmptyNames(command);
         }
         if (parsed.originalArgs().stream().anyMatch(word -> word.contains("\uFFFD"))) {
             throw new ParameterException(
-                    parsed.commandSpec().commandLine(),
-                    "an argument is not text in the encoding of your locale. Set LC_ALL=C.UTF-8");
+                    parsed.commandSpec().commandLine(), "an argument is not valid text in your locale's encoding");
         }
         refuseSecondValues(parsed.asCommandLineList());
         return new RunLast().execute(parsed);
+    }
+
+    /** An unset shell variable gives an empty name. In a URL, that would address a different route, or none. */
+    private static void refuseEmptyNames(CommandLine command) {
+        for (ArgSpec argument : command.getParseResult().matchedPositionals()) {
+            String noun = NAME_ARGUMENTS.get(argument.paramLabel());
+            if (noun != null && argument.originalStringValues().contains("")) {
+                throw new ParameterException(command, "the " + noun + " is empty");
+            }
+        }
     }
 
     /** picocli would keep only the last value of an option, or of a name in NAME=VALUE. */

@@ -60,6 +60,27 @@ final class UsageErrorsTest {
                 .isEqualTo(new CommandResult(2, "", "tidemark: " + cause + "\nSee \"" + command + " --help\".\n"));
     }
 
+    /** EMPTY stands for an empty argument, as an unset shell variable gives it. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        topics delete EMPTY               | topic name
+        topics trim EMPTY -o end          | topic name
+        read EMPTY                        | topic name
+        write EMPTY a                     | topic name
+        queues list EMPTY                 | topic name
+        queues delete orders EMPTY        | group name
+        subscriptions delete orders EMPTY | name
+        schemas configure EMPTY --reset   | subject name
+        """)
+    void emptyNameIsRefusedBeforeAnyRequest(String line, String noun) {
+        String[] words = (line.replace("EMPTY", "") + " --url=http://127.0.0.1:0").split(" ", -1);
+
+        CommandResult result = CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length));
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).startsWith("tidemark: the " + noun + " is empty\n");
+    }
+
     /** Only parses, so no command runs. */
     @Test
     @Exhaustive

@@ -17,8 +17,8 @@ public final class SavedPassword {
         String password = of(environment.getOrDefault(variable, ""));
         // Java puts this character in place of each byte that it cannot decode, which gives another password.
         if (password.contains("\uFFFD")) {
-            throw new CommandFailure(variable + " is not text in the encoding of your locale. If it comes from a file,"
-                    + " save that file as UTF-8. If it is UTF-8 already, set LC_ALL=C.UTF-8.");
+            throw new CommandFailure(variable + " is not valid text in your locale's encoding. If it comes from a file,"
+                    + " save that file as UTF-8.");
         }
         return password.isEmpty() ? Optional.empty() : Optional.of(password);
     }

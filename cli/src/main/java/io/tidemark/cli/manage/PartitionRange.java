@@ -60,6 +60,10 @@ record PartitionRange(String topic, int partition, long start, long end, Dropped
         return dropped.keptBetween(start, end);
     }
 
+    long sizeBefore(long offset) {
+        return dropped.keptBetween(start, nearest(offset));
+    }
+
     long nearest(long offset) {
         return Math.max(start, Math.min(end, offset));
     }

@@ -8,6 +8,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.wire.AcknowledgementBatch;
 import io.tidemark.wire.AcknowledgementData;
@@ -24,8 +25,10 @@ import io.tidemark.wire.QueueList;
 import io.tidemark.wire.QueuePartition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -135,7 +138,11 @@ public final class QueuesCommand implements Runnable {
     @Command(description = "create a queue, unless it already exists")
     void create(
             @Mixin Name name,
-            @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
+            @Option(
+                            names = "--start",
+                            paramLabel = "TIME",
+                            description = SeekTarget.DESCRIPTION + " (default: latest, which skips the existing"
+                                    + " records, unless the group sets share.auto.offset.reset)")
                     Optional<String> start,
             @Option(
                             names = "--dead-letters",
@@ -155,20 +162,59 @@ public final class QueuesCommand implements Runnable {
         NewQueue body = new NewQueue(
                 start.map(text -> SeekTarget.start(text, times)), deadLetters, retryBackoff.map(Duration::toMillis));
         ApiClient api = connection.connect();
-        if (api.exists(name.path())) {
-            listing.say("The queue " + name.group + " exists, and was not changed. Move it with tidemark queues seek.");
+        Optional<QueueData> existing = api.find(name.path(), QueueData.class);
+        if (existing.isPresent()) {
+            listing.say("The queue " + name.group + " already exists, and was not changed.");
+            if (start.isPresent()) {
+                listing.say("To move it, use tidemark queues seek.");
+            }
+            if (deadLetters.isPresent() && deadLetters.get() != (existing.get().deadLetterTopic() != null)) {
+                listing.say("To turn its dead letters on or off, use tidemark groups configure."
+                        + " See docs/reference/delivery.md#dead-letters-of-a-queue.");
+            }
+            sayIfBackoffDiffers(existing.get(), retryBackoff);
             return;
         }
         QueueData queue = api.call(ApiCall.json("PUT", name.path(), body).repeatable(), QueueData.class);
         listing.say("Created the queue " + name.group + ". Its lag is " + queue.lag() + ".");
-        long waitMs = queue.retryBackoffMs();
-        if (waitMs == 0 && retryBackoff.isEmpty()) {
+        if (start.isEmpty()) {
+            describeSkippedRecords(api, queue).forEach(listing::say);
+        }
+        if (queue.retryBackoffMs() == 0 && retryBackoff.isEmpty()) {
             listing.warn("The group has no retry backoff, so failed records are redelivered immediately." + " Also check its share.isolation.level.");
         }
-        retryBackoff
-                .filter(wanted -> wanted.toMillis() != waitMs)
-                .ifPresent(wanted -> listing.say(
-                        "The group keeps its retry backoff of " + waitMs + " ms. Change it with tidemark groups configure " + name.group + " tidemark.retry.backoff.ms=" + wanted.toMillis()));
+        sayIfBackoffDiffers(queue, retryBackoff);
+    }
+
+    /** The retry backoff is a config of the group, and creating a queue never overwrites it. */
+    private void sayIfBackoffDiffers(QueueData queue, Optional<Duration> wanted) {
+        if (wanted.isPresent() && wanted.get().toMillis() != queue.retryBackoffMs()) {
+            listing.say("The group keeps its retry backoff of " + queue.retryBackoffMs()
+                    + " ms. Change it with tidemark groups configure " + Terminal.forShell(queue.groupId())
+                    + " tidemark.retry.backoff.ms=" + wanted.get().toMillis());
+        }
+    }
+
+    /** Returns a sentence if the new queue starts after some of its topic's records, and nothing otherwise. */
+    private static List<String> describeSkippedRecords(ApiClient api, QueueData queue) {
+        String advice = " To process them, run: tidemark queues seek " + queue.topicName() + " "
+                + Terminal.forShell(queue.groupId()) + " --to earliest";
+        return TopicLeftovers.unlessRefused("By default, it skips the existing records." + advice, () -> {
+            long skipped = countSkippedOffsets(api, queue);
+            // Some offsets may have no record, because of compaction or transaction markers.
+            return skipped == 0
+                    ? List.of()
+                    : List.of("It skips up to " + PartitionRange.count(skipped) + " that the topic already had,"
+                            + " because it was created without --start earliest." + advice);
+        });
+    }
+
+    private static long countSkippedOffsets(ApiClient api, QueueData queue) {
+        Map<Integer, Long> starts = queue.partitions().stream()
+                .collect(Collectors.toMap(QueuePartition::partitionId, QueuePartition::startOffset));
+        return PartitionRange.of(api, queue.topicName(), Optional.empty()).stream()
+                .mapToLong(range -> range.sizeBefore(starts.getOrDefault(range.partition(), 0L)))
+                .sum();
     }
 
     @Command(description = "receive records from one partition, as a worker does; each call counts as a delivery attempt")

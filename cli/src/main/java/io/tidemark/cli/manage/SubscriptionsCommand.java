@@ -227,7 +227,11 @@ public final class SubscriptionsCommand implements Runnable {
     void create(
             @Mixin Name name,
             @Mixin Settings settings,
-            @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
+            @Option(
+                            names = "--start",
+                            paramLabel = "TIME",
+                            description =
+                                    SeekTarget.DESCRIPTION + " (default: latest, which skips the existing records)")
                     Optional<String> start,
             @Mixin ZoneOption times) {
         SubscriptionSettings body = settings.over(Optional.empty(), start.map(text -> SeekTarget.start(text, times)));

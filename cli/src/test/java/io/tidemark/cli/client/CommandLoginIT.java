@@ -235,7 +235,7 @@ class CommandLoginIT {
         assertFails("requires authentication. Specify --user NAME", "TIDEMARK_USER", "");
         assertFails("The password of admin is missing", "TIDEMARK_PASSWORD", "");
         assertFails("rejected the credentials of admin", "TIDEMARK_PASSWORD", "wrong-secret");
-        assertFails("set LC_ALL=C.UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
+        assertFails("TIDEMARK_PASSWORD is not valid text", "TIDEMARK_PASSWORD", "secret-\uFFFD");
         assertFails("save that file as UTF-8", "TIDEMARK_PASSWORD", "secret-\uFFFD");
         assertFails("rejected the token", "TIDEMARK_USER", "", "TIDEMARK_TOKEN", "secret");
         assertFails("Specify only the user name", "TIDEMARK_USER", "admin:secret");

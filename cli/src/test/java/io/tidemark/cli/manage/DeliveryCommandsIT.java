@@ -147,6 +147,47 @@ final class DeliveryCommandsIT {
     }
 
     @Test
+    void createWithoutStartSaysHowManyRecordsTheQueueSkipsAndHowToGetThem() {
+        run("topics create backlog -p 2");
+        assertThat(run("queues create backlog early").out()).isEqualTo("Created the queue early. Its lag is 0.\n");
+        List.of("a -p 0", "b -p 0", "c -p 0", "d -p 1").forEach(record -> run("write backlog " + record));
+        run("topics trim backlog -p 0 --before-offset 1 --yes");
+
+        assertThat(run("queues create backlog late").out())
+                .contains("It skips up to 3 records", "tidemark queues seek backlog late --to earliest");
+        assertThat(run("queues seek backlog late --to earliest").err()).contains("reads 3 records again");
+        assertThat(run("queues create backlog chosen --start latest").out()).doesNotContain("skips");
+        run("groups configure eager share.auto.offset.reset=earliest");
+        assertThat(run("queues create backlog eager").out()).isEqualTo("Created the queue eager. Its lag is 3.\n");
+    }
+
+    @Test
+    void createOfAnExistingQueueNamesTheCommandForEachOptionThatItIgnores() {
+        run("topics create repeated");
+        run("queues create repeated again");
+        String unchanged = "The queue again already exists, and was not changed.\n";
+
+        assertThat(run("queues create repeated again --retry-backoff-ms 10s --dead-letters true")
+                        .out())
+                .isEqualTo(unchanged);
+        assertThat(run("queues create repeated again --retry-backoff-ms 1m").out())
+                .startsWith(unchanged)
+                .contains("tidemark groups configure again tidemark.retry.backoff.ms=60000")
+                .doesNotContain("seek");
+        assertThat(run("queues create repeated again --dead-letters false").out())
+                .contains("tidemark groups configure")
+                .doesNotContain("seek");
+        assertThat(run("queues create repeated again --start earliest").out()).contains("tidemark queues seek");
+    }
+
+    @Test
+    void helpOfCreateNamesTheDefaultStart() {
+        for (String command : List.of("queues", "subscriptions")) {
+            assertThat(run(command + " create --help").out()).containsIgnoringWhitespaces("(default: latest");
+        }
+    }
+
+    @Test
     void replayWhoseResponseIsLostIsNotStartedAgain() throws IOException {
         run("write once tea");
         run("subscriptions create once s" + option);

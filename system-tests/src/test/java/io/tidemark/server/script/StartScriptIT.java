@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xml.sax.InputSource;
 
 /**
@@ -72,6 +73,18 @@ class StartScriptIT {
     void commandRunsInTheDirectoryOfTheCaller() throws Exception {
         assertThat(run(List.of(builtScript.toString(), "audit"), JAVA))
                 .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
+    }
+
+    /** Cron sets no locale, and the last one is not installed. The shell writes the umlaut, whatever our locale is. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "LC_ALL=C", "LANG=POSIX", "LANG=xx_XX.UTF-8"})
+    void argumentIsReadAsUtf8IfTheLocaleIsAscii(String variable) throws Exception {
+        String line = """
+            env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" $1 "$0" audit --data "$(printf 'K\\303\\266ln')"
+            """;
+
+        assertThat(run(List.of("sh", "-c", line, builtScript.toString(), variable), JAVA))
+                .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory Köln\n"));
     }
 
     @Test
