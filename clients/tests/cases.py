@@ -121,7 +121,7 @@ class Writing(Case):
         self.create()
 
         answer = self.fails(
-            "takes no", "write_all", form="text", records=[{"value": v} for v in (text("a"), as_json(1))]
+            "does not accept", "write_all", form="text", records=[{"value": v} for v in (text("a"), as_json(1))]
         )
 
         self.assertEqual((answer["stored"], answer["refused"], self.texts()), ([0], [1], ["a"]))
@@ -161,7 +161,7 @@ class Writing(Case):
         records = [keyed("a"), WRONG_CLOCK, keyed("b")]
 
         answer = self.fails(
-            "leave out record 1, and write only the records that are not stored.$", "write_all", records=records
+            "omit record 1, and write only the records that are not stored.$", "write_all", records=records
         )
 
         self.assertEqual((answer["stored"], answer["refused"]), ([0], [1, 2]))
@@ -191,7 +191,9 @@ class Writing(Case):
         self.proxy.fate = lambda _: (429, {}, {})
 
         # The time can end during the last attempt. Its records are then unknown.
-        answer = self.fails("429|no answer in time", "produce", count=1000, size=100_000, connect={"timeout_ms": 3000})
+        answer = self.fails(
+            "429|the request timed out", "produce", count=1000, size=100_000, connect={"timeout_ms": 3000}
+        )
 
         self.assertEqual(answer["stored"], [])
         self.assertIn(len(answer["refused"]) + len(answer["unknown"]), range(1, 100))
@@ -204,7 +206,7 @@ class Writing(Case):
 
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}")["partitions_count"], 3)
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}/configs/retention.ms")["value"], "2592000000")
-        self.fails("not a retention", "create", partitions=1, retention="soon")
+        self.fails("not a valid retention", "create", partitions=1, retention="soon")
 
     def test_create_warns_of_each_given_setting_that_differs(self):
         spelled = {"cleanup.policy": "compact, delete", "preallocate": "True", "min.cleanable.dirty.ratio": "0.250"}
@@ -243,7 +245,7 @@ class Writing(Case):
             self.do("create", partitions=1, configs=found)
 
             if less:
-                self.fails(f"keeps less than create asks for: {less}\\.", "create", **asked)
+                self.fails(f"retains less data than create requests: {less}\\.", "create", **asked)
             else:
                 self.do("create", **asked)
 
@@ -258,7 +260,7 @@ class Writing(Case):
 
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}/configs/retention.ms")["value"], "31541400000")
         for unclear in "6M", "1y6M", "1 month":
-            self.fails("not a retention", "create", retention=unclear)
+            self.fails("not a valid retention", "create", retention=unclear)
 
     def test_create_without_a_retention_sends_none(self):
         self.do("create", partitions=1)
@@ -336,7 +338,7 @@ class OwnKey(Case):
 
             answer = self.write_job(records=[*good[:place], WRONG_CLOCK, *good[place:]])
 
-            self.assertRegex(answer["error"], f"timestamp.* Mend or leave out record {place}, and [^.]* key.$")
+            self.assertRegex(answer["error"], f"timestamp.* Fix or omit record {place}, and [^.]* key.$")
             self.assertEqual(answer["stored"], list(range(place // 5000 * 5000)))
             self.assertEqual(self.write_job(records=good), {"result": count})
             self.assert_all_stored(count)
@@ -366,7 +368,7 @@ class OwnKey(Case):
             answer = self.write_job(records=other)
 
             self.assertEqual(re.findall("same key|new key|another key", answer["error"]), ["new key"], answer["error"])
-            self.assertIn("Read the topic, and write only the records that it lacks", answer["error"])
+            self.assertIn("Read the topic, and write only the missing records", answer["error"])
             self.assertEqual(answer["refused"], [])
 
     def test_call_after_the_schema_is_extended_stores_each_record_once(self):
@@ -524,13 +526,13 @@ class ScrollBack(Case):
         self.create()
         self.write_in_one_millisecond("abc", 1)
         _, forwards = self.do("read", with_cursor=True, take=1)
-        self.fails("goes forwards", "read", query={"newest_first": True, "cursor": forwards})
-        self.fails("has no end", "read", query={"end": "now", "cursor": forwards})
+        self.fails("goes forward", "read", query={"newest_first": True, "cursor": forwards})
+        self.fails("cannot have an end", "read", query={"end": "now", "cursor": forwards})
 
         for _, cursor in self.back(take=1), self.back(query={"limit": 1}), self.back():
             query = {"newest_first": True, "cursor": cursor}
             for do in "read", "follow":
-                self.fails("goes backwards", do, take=1, query={"cursor": cursor})
+                self.fails("goes backward", do, take=1, query={"cursor": cursor})
             self.fails("differs in: key", "read", query={**query, "key": "b"})
             self.fails("has not seen the newest", "write_unless", query=query, record=keyed("a"))
 
@@ -593,7 +595,7 @@ class Conditions(Case):
         for query in {"key": "a"}, {"partition": 1}, {"key": "a", "newest_first": True, "limit": 1}:
             job = {"query": query, "meanwhile": [keyed("a")], "loops_again": True, "record": keyed("a")}
 
-            self.fails("1 refused" if self.language == "java" else "one loop", "write_unless", **job)
+            self.fails("1 refused" if self.language == "java" else "iterated only once", "write_unless", **job)
         self.assertEqual(len(self.conditional_writes()), 3 if self.language == "java" else 0)
 
     def test_first_record_of_a_key_is_written_once(self):
@@ -641,14 +643,14 @@ class Conditions(Case):
             ("no end, search or filters", {"query": {"key": "a", "regex": "first"}}),
             ("no end, search or filters", {"query": {"key": "a", "exclude": "second"}}),
             ("no end, search or filters", {"query": {"key": "a", "filters": [{"value": ["first"]}]}}),
-            ("must be committed", {"query": {"key": "a", "read_committed": False}}),
+            ("must read committed", {"query": {"key": "a", "read_committed": False}}),
             ("several partitions", {"query": {"start": "-1h"}}),
             ("several partitions", {"query": {"key": "split"}, "records": [keyed("split")]}),
-            ("other bytes", {"query": {"key": "quoted"}, "records": [keyed("quoted")]}),
-            ("is of one key", {"query": {"key": "c"}}),
-            ("is of one key", {"query": {"exact_key": "base64:YQ=="}}),
-            ("neither with key", {"query": {"exact_key": "a", "key": "a"}}),
-            ("is of one key", {"query": {"key": "a"}, "records": [keyed("a"), {"value": text("v")}]}),
+            ("different encoding", {"query": {"key": "quoted"}, "records": [keyed("quoted")]}),
+            ("selects one key", {"query": {"key": "c"}}),
+            ("selects one key", {"query": {"exact_key": "base64:YQ=="}}),
+            ("cannot be combined with key", {"query": {"exact_key": "a", "key": "a"}}),
+            ("selects one key", {"query": {"key": "a"}, "records": [keyed("a"), {"value": text("v")}]}),
             ("goes to another", {"query": {"key": "a"}, "records": [keyed("a", partition=0)]}),
             ("at most 1000 records", {"query": {"key": "a"}, "records": 1001 * [keyed("a")]}),
         ]:
@@ -694,7 +696,9 @@ class Conditions(Case):
             closed.bind(("127.0.0.1", 0))
             for path in "", "/v3/clusters/local":
                 url = f"http://127.0.0.1:{closed.getsockname()[1]}{path}"
-                self.fails("1 unknown.*Do not decide again", "write_unless", url=url, idempotency_key="pay", **job)
+                self.fails(
+                    "1 unknown.*Do not read and decide again", "write_unless", url=url, idempotency_key="pay", **job
+                )
         for status, body, key, outcome in [
             (429, {}, "pay", "1 unknown"),
             (429, {"error_code": 42900}, "pay", "1 unknown"),
@@ -910,7 +914,9 @@ class LogLines(Case):
         (split,) = self.do("splits", query=query)["texts"]
 
         self.assertEqual(self.texts(query={"split": split}), [self.LINES[2]])
-        self.assertRegex(self.warnings("stats", query={"group_by": ["level"]}), "no format of parse fits.*FATAL")
+        self.assertRegex(
+            self.warnings("stats", query={"group_by": ["level"]}), "matches none of the formats in parse.*FATAL"
+        )
         self.assertIn('"backup"', json.dumps(self.do("stats", query=query | {"group_by": ["name"]})["groups"]))
 
     def test_fields_come_with_each_record_of_a_read_a_follower_and_a_split(self):
@@ -924,7 +930,7 @@ class LogLines(Case):
         self.assertEqual(self.do("read", only_fields=True, query={"split": split}), fields)
         self.assertEqual(self.do("follow", only_fields=True, take=4, query=query), fields)
         self.assertEqual(self.do("read", only_fields=True, take=1, query={"fields": "*"})[0]["msg"], "disk full")
-        self.fails("came without fields", "read", only_fields=True)
+        self.fails("was read without fields", "read", only_fields=True)
         # From the third page on, some clients read the binary form.
         self.proxy.fate = self.one_record_a_page
         self.proxy.requests.clear()
@@ -965,7 +971,7 @@ class LogLines(Case):
         self.assertEqual(self.texts(query={"regex": r"(?i)fatal|\d+ ms$"}), list(self.LINES[2:]))
         self.assertEqual(self.texts(query={"regex": "error", "exclude": ["/health", "FATAL"]}), [self.LINES[0]])
         self.assertEqual(self.texts(query={"exclude": "level"}), [self.LINES[2]])
-        self.fails("regex is wrong", "read", query={"regex": "("})
+        self.fails("regex is not valid", "read", query={"regex": "("})
 
 
 class Reading(Case):
@@ -995,7 +1001,7 @@ class Reading(Case):
 
     def test_unclear_time_is_refused(self):
         for start in "2026-05-20 16:00", "16:30", "yesterday", "2026-02-30", "-1 fortnight", "1969-12-31", "-6M", "":
-            self.fails("not a clear time", "read", query={"start": start})
+            self.fails("not an unambiguous time", "read", query={"start": start})
 
     def test_newest_first_gives_all_pages_of_the_full_size(self):
         self.create()
@@ -1092,7 +1098,7 @@ class Reading(Case):
         self.assertEqual([row[2] for row in rows], [*"def"])
         self.proxy.requests.clear()
         self.assertEqual((self.do("read", query={"cursor": cursor}), len(self.proxy.requests)), ([], 1))
-        self.fails("damaged", "follow", query={"cursor": cursor[:40]})
+        self.fails("cursor is not valid", "follow", query={"cursor": cursor[:40]})
         self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
 
     def test_cursor_of_another_key_or_of_none_is_refused(self):
@@ -1166,7 +1172,7 @@ class Reading(Case):
             elif "take" in job:
                 self.assertEqual(self.do("loop_twice", **job)[1], [*again[1:]])
             else:
-                self.fails("one loop", "loop_twice", **job)
+                self.fails("iterated only once", "loop_twice", **job)
 
     def test_cursor_inside_a_page_that_a_restore_has_shortened_is_refused(self):
         self.create()
@@ -1252,7 +1258,7 @@ class Reading(Case):
             self.write("late")
 
             self.assertIn("result", program.answer())
-            self.assertNotIn("goes on", program.logged())
+            self.assertNotIn("continues", program.logged())
 
     def test_deleted_records_are_an_error_or_a_call_but_not_those_that_were_read(self):
         self.create()
@@ -1318,7 +1324,7 @@ class Stats(Case):
         for more, has_splits in ({"max_parallel": 1}, False), ({}, True):
             self.assertEqual(self.do("stats", query=query | more), expected)
             self.assertEqual(any(each.headers.get("priority") for each in self.proxy.requests), has_splits)
-        self.assertRegex(self.warnings("stats", query=query), "2 .*could not be added.*n/a")
+        self.assertRegex(self.warnings("stats", query=query), "2 .*could not be aggregated.*n/a")
 
     def test_percentiles_and_distinct_counts_are_exact_also_in_tiny_splits_with_lost_replies(self):
         self.create(partitions=2)
@@ -1351,7 +1357,7 @@ class Stats(Case):
             self.assertEqual(
                 self.do("stats", query={"start": "2026", "end": "2026-06"} | zone), self.do("stats", query=zone)
             )
-        self.fails("not a clear time", "stats", query={"start": "2026-05-21 01:01"})
+        self.fails("not an unambiguous time", "stats", query={"start": "2026-05-21 01:01"})
 
     def test_field_that_no_record_has_is_named(self):
         self.create()
@@ -1374,7 +1380,7 @@ class Stats(Case):
         self.assertEqual(self.texts(query={"split": split}), ['{"city":"Rome"}'])
         self.fails("not a condition", "stats", query={"where": "Oslo"})
         for nothing in None, "":
-            self.fails("leave it out", "read", query={"where": nothing})
+            self.fails("omit it", "read", query={"where": nothing})
 
     def test_characters_of_the_names_and_last_values_that_are_kept_have_a_limit(self):
         self.create()
@@ -1394,7 +1400,9 @@ class Stats(Case):
         self.fails("(?i)more than 3 groups.*raise max_?groups", "stats", query={"group_by": ["g"], "max_groups": 3})
         self.fails("(?i)1,200.*Set decimal_mark", "stats", query={"numbers": ["n"]})
         self.assertEqual(self.do("stats", query={"numbers": ["n"], "decimal_mark": "point"})["groups"][0][2][1], "1200")
-        self.assertEqual(self.fails("too long a name", "stats", query={"group_by": ["long"]})["lost"], [0, 3, 4])
+        self.assertEqual(
+            self.fails("group key that is too long", "stats", query={"group_by": ["long"]})["lost"], [0, 3, 4]
+        )
         self.assertEqual(
             self.do("stats", query={"group_by": ["long"]}, on_lost=True),
             {"groups": [[None, None, 3]], "uncompared": 1, "lost": [[0, 3, 4]]},
@@ -1548,14 +1556,14 @@ class Splits(WithSplits):
         selection |= {"decimal_mark": "comma", "partition": 0, "newest_first": True, "read_committed": False}
 
         for name, value in selection.items():
-            self.fails(f"(?i)Give {name.replace('_', '_?')} to splits", "read", query={"split": split, name: value})
-        self.fails("no cursor", "read", query={"split": split, "cursor": cursor})
-        self.fails("no split|argument 'split'", "follow", take=1, query={"split": split})
+            self.fails(f"(?i)Pass {name.replace('_', '_?')} to splits", "read", query={"split": split, name: value})
+        self.fails("cannot be combined with a cursor", "read", query={"split": split, "cursor": cursor})
+        self.fails("not accept (a )?split|argument 'split'", "follow", take=1, query={"split": split})
         for name, value in {"limit": 1, "cursor": cursor, "split": split}.items():
-            self.fails(f"no {name}|argument '{name}'", "splits", query={name: value})
+            self.fails(f"not accept {name}|argument '{name}'", "splits", query={name: value})
         for damaged in "", split[:40], cursor, "bnVsbA":
-            self.fails("split is damaged", "read", query={"split": damaged})
-        self.fails("cursor is damaged", "read", query={"cursor": split})
+            self.fails("split is not valid", "read", query={"split": damaged})
+        self.fails("cursor is not valid", "read", query={"cursor": split})
         self.fails("is for the topic", "read", topic="other", query={"split": split})
         self.assertEqual(self.proxy.requests, [])
 
@@ -1596,8 +1604,8 @@ class Splits(WithSplits):
         for query in {}, {"newest_first": True}:
             (split,) = self.do("splits", query=query)["texts"]
 
-            self.fails("split has none", "read", with_cursor=True, query={"split": split})
-            self.fails("is of a split", "write_unless", query={"split": split}, record=keyed("a"))
+            self.fails("split never does", "read", with_cursor=True, query={"split": split})
+            self.fails("covers only a split", "write_unless", query={"split": split}, record=keyed("a"))
 
 
 @only_on("server")
@@ -1764,17 +1772,17 @@ class Errors(Case):
     def test_wrong_urls_name_their_cause(self):
         with socket.socket() as closed:
             closed.bind(("127.0.0.1", 0))
-            answer = self.write_fails("No server answers", url=f"http://127.0.0.1:{closed.getsockname()[1]}")
+            answer = self.write_fails("No server responds", url=f"http://127.0.0.1:{closed.getsockname()[1]}")
         self.assertEqual(answer["refused"], [0])
         self.write_fails("without a user", url="http://ann:s3cret@127.0.0.1:1")
-        self.write_fails("No secure connection", url=self.proxy.url.replace("http:", "https:"))
+        self.write_fails("Cannot establish a TLS connection", url=self.proxy.url.replace("http:", "https:"))
         for fate, message, requests in (
-            ((200, "a page", {}), "does not answer like Tidemark", 1),
+            ((200, "a page", {}), "does not respond like Tidemark", 1),
             ((404, {"message": "Not Found"}, {}), "Check the URL", 1),
             ((404, {"error_code": 40400, "message": "There is nothing at this path."}, {}), "Check the URL", 1),
             ((403, {"Message": "an explicit deny"}, {}), "an explicit deny", 1),
-            ((307, {}, {"Location": self.proxy.url}), "follows no redirect", 1),
-            (LOSE_REPLY, "does not answer like Tidemark", 5),
+            ((307, {}, {"Location": self.proxy.url}), "redirect, which the client does not follow", 1),
+            (LOSE_REPLY, "does not respond like Tidemark", 5),
         ):
             self.proxy.fate = lambda _, fate=fate: fate
             self.write_fails(message, requests, url=self.proxy.url.partition("/v3/")[0])
@@ -1792,7 +1800,7 @@ class Errors(Case):
     def test_late_first_answer_names_the_timeout(self):
         self.proxy.fate = lambda _: HANG
 
-        self.fails("no answer within the timeout", "offsets_at", time="now", connect={"timeout_ms": 3000})
+        self.fails("no response within the timeout", "offsets_at", time="now", connect={"timeout_ms": 3000})
 
     def test_missing_iam_right_is_named_and_the_signature_is_not(self):
         def deny(request):
@@ -1816,7 +1824,9 @@ class Errors(Case):
     def test_server_with_logins_names_a_wrong_password_token_or_authority(self):
         self.write_fails("password of ann is wrong", url=URL, connect={"user": "ann", "password": "s3cret"})
         self.write_fails("token has expired", url=URL, connect={"token": "s3cret"})
-        self.write_fails("No secure connection.*TIDEMARK_CA", url=URL, connect={"ca": os.environ["CASES_OTHER_CA"]})
+        self.write_fails(
+            "Cannot establish a TLS connection.*TIDEMARK_CA", url=URL, connect={"ca": os.environ["CASES_OTHER_CA"]}
+        )
 
     @only_on("server")
     def test_password_from_a_file_with_a_byte_order_mark_is_accepted(self):
@@ -1833,7 +1843,11 @@ class Errors(Case):
         # The client refuses this when it is made, and the job "event" sends no request.
         login = {"user": "ann", "password": "s3cret"}
         self.fails(
-            "Others could read a password", "event", url="http://tidemark.invalid", connect=login, event={"records": {}}
+            "password would be sent unencrypted",
+            "event",
+            url="http://tidemark.invalid",
+            connect=login,
+            event={"records": {}},
         )
 
 
@@ -1901,8 +1915,8 @@ class Queues(Case):
 
             logged = self.warnings("work", group=group, log=str(self.calls), stop_after=3)
 
-            self.assertEqual(logged.count(f"{group} sets no wait"), count)
-            self.assertEqual(logged.count("also gets aborted records"), count)
+            self.assertEqual(logged.count(f"{group} has no retry backoff"), count)
+            self.assertEqual(logged.count("also receives aborted records"), count)
 
     def test_queues_with_one_name_on_two_topics_have_separate_dead_letters(self):
         job = {"group": self.topic, "log": str(self.calls), "stop_after": 1}
@@ -2018,7 +2032,7 @@ class Queues(Case):
         worker = self.start_worker(concurrency=2, lock_ms=lock_ms)
 
         wait_until(lambda: in_time() >= times, "renewals come before the lock would end")
-        self.assertNotIn("A lock has ended", worker.logged())
+        self.assertNotIn("A lock expired", worker.logged())
 
     @only_on("server")
     def test_lock_is_renewed_while_its_handler_runs(self):

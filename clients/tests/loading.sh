@@ -24,7 +24,7 @@ cat >jest.test.js <<END
 $work
 const client = require("tidemark");
 test("a record comes back", () => expect(work(client)).resolves.toBe("$expected"), 300000);
-test("an error of Node.js is understood", () => expect(work(client, "http://127.0.0.1:1")).rejects.toThrow("No server answers"), 300000);
+test("an error of Node.js is understood", () => expect(work(client, "http://127.0.0.1:1")).rejects.toThrow("No server responds"), 300000);
 END
 npx jest --silent --no-cache --rootDir .
 

@@ -220,7 +220,7 @@ def test_second_loop_over_a_read_fails(api, topic):
     async def main():
         records = topic.read(end="now")
         assert [record.offset async for record in records] == [0]
-        with pytest.raises(TidemarkError, match="one loop"):
+        with pytest.raises(TidemarkError, match="iterated only once"):
             aiter(records)
 
     run(main())

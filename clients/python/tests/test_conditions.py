@@ -65,7 +65,7 @@ def test_lost_reply_stays_unknown_after_an_unfinished_check(api, topic, last):
 def test_unknown_outcome_names_the_key_that_repeats_the_call(api, topic):
     api.answers = [(504, {}), (403, {}), STORED]
 
-    with pytest.raises(WriteError, match="Do not decide again") as raised:
+    with pytest.raises(WriteError, match="Do not read and decide again") as raised:
         topic.write("v", "k", unless_changed=4)
     topic.write("v", "k", unless_changed=4, idempotency_key=str(raised.value).split()[-1].rstrip("."))
 

@@ -61,7 +61,7 @@ def test_cursor_does_not_pass_a_loss_that_has_ended_the_read(api, topic):
 
 
 def test_read_with_an_end_has_no_cursor(topic):
-    with pytest.raises(TidemarkError, match="no end"):
+    with pytest.raises(TidemarkError, match="without an end"):
         _ = topic.read(end="now").cursor
 
 
@@ -127,7 +127,7 @@ def test_one_loop_continues_after_next(api, topic, count):
     next(records, None)
 
     assert [record.offset for record in records] == list(range(1, count))
-    with pytest.raises(TidemarkError, match="one loop"):
+    with pytest.raises(TidemarkError, match="iterated only once"):
         list(records)
 
 
@@ -137,7 +137,7 @@ def test_loop_after_a_failed_next_raises(api, topic):
     with pytest.raises(TidemarkError):
         next(records)
 
-    with pytest.raises(TidemarkError, match="one loop"):
+    with pytest.raises(TidemarkError, match="iterated only once"):
         list(records)
 
 
@@ -147,7 +147,7 @@ def test_one_iterator_of_a_read_can_be_taken_in_parts(api, topic):
     loop = iter(records)
 
     assert [len(list(islice(loop, 2))) for _ in range(3)] == [2, 1, 0]
-    with pytest.raises(TidemarkError, match="one loop"):
+    with pytest.raises(TidemarkError, match="iterated only once"):
         list(records)
 
 
@@ -156,5 +156,5 @@ def test_follower_goes_on_in_a_second_loop_until_it_is_closed(api, topic):
     with topic.follow() as replies:
         assert [next(iter(replies)).offset for _ in range(2)] == [0, 1]
 
-    with pytest.raises(TidemarkError, match="one loop"):
+    with pytest.raises(TidemarkError, match="iterated only once"):
         list(replies)

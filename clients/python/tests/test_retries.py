@@ -132,7 +132,7 @@ def test_token_that_is_refused_is_replaced_once(api):
 def test_failed_write_of_a_list_gives_back_each_record_that_is_not_stored(api, topic):
     api.answers += [[{"error_code": 200}] * 5000, (403, {"error_code": 40301})]
 
-    with pytest.raises(WriteError, match=r"5000 stored, 11000 refused, 0 unknown.\) Remove") as caught:
+    with pytest.raises(WriteError, match=r"5000 stored, 11000 refused, 0 unknown.\) Fix the cause") as caught:
         topic.write_all([f"v{n}" for n in range(16_000)])
 
     assert [record.value for record in caught.value.records.values()] == [f"v{n}" for n in range(5000, 16_000)]

@@ -23,7 +23,7 @@ def test_time_has_its_shared_meaning(monkeypatch, text, instant):
 
 @pytest.mark.parametrize("text", [*CASES["refused_times"], *CASES["times_of_the_cli"]])
 def test_unclear_time_is_refused(text):
-    with pytest.raises(ValueError, match="not a clear time"):
+    with pytest.raises(ValueError, match="not an unambiguous time"):
         time_ms(text)
 
 
@@ -39,5 +39,5 @@ def test_duration_has_its_shared_meaning(text, ms):
 
 @pytest.mark.parametrize("text", CASES["refused_durations"])
 def test_unclear_duration_is_refused(text):
-    with pytest.raises(ValueError, match="not a retention"):
+    with pytest.raises(ValueError, match="not a valid retention"):
         _retention_ms(text)

@@ -103,7 +103,7 @@ def test_read_takes_each_key_that_write_takes(api, topic, key, text):
 
 
 def test_negative_limit_is_refused(topic):
-    with pytest.raises(ValueError, match="leave it out"):
+    with pytest.raises(ValueError, match="omit it"):
         topic.read(limit=-1)
 
 

@@ -47,6 +47,6 @@ export function parseBinaryPage(page: Uint8Array): { data: Fields[] } {
     if (flags & HAS_FIELDS) record.fields = JSON.parse(textOrBytes(field() ?? "") as string) as Fields["fields"];
     data.push(record);
   }
-  if (at !== page.length) throw new RangeError("The page is cut.");
+  if (at !== page.length) throw new RangeError("The page is truncated.");
   return { ...progress, data };
 }

@@ -20,7 +20,7 @@ import { forApi, localText, moves, retentionMs, type Time, timeMs } from "./time
 import { type Many, Writer } from "./write.ts";
 
 export interface TopicOptions {
-  /** Fixes the type of all values that are written and read. */
+  /** Sets the type of all values that are written and read. */
   form?: Form;
   /** The server encodes each value with the latest schema of this subject. */
   subject?: string;
@@ -29,41 +29,42 @@ export interface TopicOptions {
 
 export interface CreateOptions {
   partitions?: number;
-  /** A time such as "30d", or "forever". */
+  /** A duration such as "30d", or "forever". */
   retention?: string;
   configs?: Record<string, string>;
 }
 
 export interface WriteOptions {
   /**
-   * With your own key, the same call stores nothing for 24 hours, also in another process. False sends no key, which is
-   * cheaper, but leaves the outcome unknown if a reply is lost.
+   * With your own key, repeating the call within 24 hours stores nothing, even from another process. False sends no
+   * key, which is cheaper, but leaves the outcome unknown if a response is lost.
    */
   idempotencyKey?: string | boolean;
   /**
-   * A read of this topic, or the last offset that you have seen. The write then throws a `Conflict` if its key
-   * has a later record; without a key, if its partition has one. It stores all its records or none: at most 1,000.
+   * A read of this topic, or the last offset that you have seen. The write then throws a `Conflict` if there is a later
+   * record with its key. For a write without a key, any later record in its partition is a conflict. The write is
+   * atomic, and is limited to 1,000 records.
    */
   unlessChanged?: Records<unknown> | number;
 }
 
 interface SearchOptions extends ReaderOptions {
-  /** The first time that is included. Null and undefined are an open end. */
+  /** The start of the range (inclusive). With null or undefined, the range has no lower bound. */
   start?: Time | null | undefined;
-  /** A text in the key, the value or a header. */
+  /** A string to find in the key, the value or a header. */
   search?: string;
   /** Like `search`, with a regular expression in the syntax of RE2, such as "(?i)error|fatal". */
   regex?: string;
-  /** Leaves out the records in which `search` would find one of these texts. */
+  /** Omits the records in which `search` would find one of these strings. */
   exclude?: string | string[];
   key?: string | number | bigint | Uint8Array | object;
-  /** Finds only the bytes that `write` stores for this key. `key` also finds other spellings. */
+  /** Matches only the bytes that `write` stores for this key, while `key` also matches other encodings. */
   exactKey?: string | number | bigint | Uint8Array | object;
-  /** Conditions as the command takes them, such as "city=Oslo and sum>100". */
+  /** Conditions in the syntax of the CLI, such as "city=Oslo and sum>100". */
   where?: string;
   /** Patterns as for a subscription, such as `[{ value: { city: ["Oslo"] } }]`. */
   filters?: object[];
-  /** How conditions and sums read texts: "point" for 1,200.5, or "comma" for 1.200,5. */
+  /** The decimal separator of numbers in strings: "point" for 1,200.5, or "comma" for 1.200,5. */
   decimalMark?: "point" | "comma";
   /** The formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms". */
   parse?: string | string[];
@@ -75,13 +76,16 @@ interface SearchOptions extends ReaderOptions {
 }
 
 export interface ReadOptions extends SearchOptions {
-  /** The first time that is left out. Null and undefined are an open end. */
+  /** The end of the range (exclusive). With null or undefined, the range has no upper bound. */
   end?: Time | null | undefined;
-  /** Goes on after an earlier read: to the present end, or back if both are `newestFirst`. Select what that read did, or nothing. */
+  /**
+   * Resumes an earlier read: up to the current end, or backward if both reads are `newestFirst`. Pass the same
+   * selection as in that read, or none.
+   */
   cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
   limit?: number;
-  /** Reads this text of `splits`. Only `limit`, `onLost` and `signal` go with it. */
+  /** Reads one of the splits from `splits`. It can only be combined with `limit`, `onLost` and `signal`. */
   split?: string;
 }
 
@@ -91,11 +95,11 @@ export type StatsOptions = Omit<ReadOptions, "cursor" | "fields" | "limit" | "ne
   AggregationOptions;
 
 export interface FollowOptions extends SearchOptions {
-  /** Goes on after the record that gave it. Select what the first call did, or nothing. */
+  /** Resumes after the record with this cursor. Pass the same selection as in the first call, or none. */
   cursor?: string | Uint8Array | undefined;
-  /** Lets each request wait for records. That is free on a server, but not on Lambda. */
+  /** Enables long polling, which is free on a server, but billed on Lambda. */
   maxWaitMs?: number;
-  /** Lets an outage of any length only give warnings. */
+  /** If true, an outage of any length only causes warnings. */
   keepTrying?: boolean;
 }
 
@@ -129,7 +133,7 @@ const AGGREGATION = [
 const SEARCH = ["start", "cursor", ...SELECTION, "fields", "onLost", "signal"] as const;
 const RANGE = ["start", "end", ...SELECTION, "fields", "newestFirst"] as const;
 
-/** A connection to a server or an API Gateway. Make one, and keep it. */
+/** A connection to a server or an API Gateway. Create one, and reuse it. */
 export class Tidemark {
   readonly #http: Http;
 
@@ -149,13 +153,16 @@ export class Tidemark {
     );
   }
 
-  /** Returns a topic, without a request. `V` is the type of its values. */
+  /** Returns a topic, without sending a request. `V` is the type of its values. */
   topic<V = unknown>(name: string, options: TopicOptions = {}): Topic<V> {
     const { form, subject, keySubject } = checkedOptions("topic", options, ["form", "subject", "keySubject"]);
     return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject });
   }
 
-  /** Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not. */
+  /**
+   * Calls any route of the HTTP API, and returns its JSON response. The path is relative to the cluster. With `root`,
+   * which the schema registry needs, it is relative to the API's root.
+   */
   async request<T = unknown>(
     method: string,
     path: string,
@@ -186,7 +193,10 @@ export class Topic<V = unknown> {
     this.#encoding = encoding;
   }
 
-  /** Creates the topic, unless it exists. Then it throws if that keeps less than is asked for, and warns of other differences. */
+  /**
+   * Creates the topic, unless it exists. If an existing topic retains less data than requested, this throws. Other
+   * differences cause a warning.
+   */
   async create(options: CreateOptions = {}): Promise<void> {
     const { partitions, retention, configs } = checkedOptions("create", options, [
       "partitions",
@@ -216,8 +226,8 @@ export class Topic<V = unknown> {
   }
 
   /**
-   * Stores one record, or throws a `WriteError`. Bytes and text stay as they are, and null is a tombstone. All else
-   * becomes JSON. A record that was read is copied, and one from a `WriteError` is sent again.
+   * Stores one record, or throws a `WriteError`. Bytes and strings are stored as they are, null is a tombstone, and
+   * everything else is stored as JSON. A record from a read is copied, and one from a `WriteError` is sent again.
    */
   async write(value: V | null | TopicRecord, options: Omit<NewRecord, "value"> & WriteOptions = {}): Promise<Position> {
     const { idempotencyKey, ...record } = recordOf(value, options, this.#encoding) as NewRecord & WriteOptions;
@@ -227,7 +237,9 @@ export class Topic<V = unknown> {
   }
 
   /**
-   * Stores any number of records, such as `{ value, key }`, and returns how many. Stops at the first that fails.
+   * Stores any number of records, such as `{ value, key }`, and returns their count. Stops at the first failure.
+   * `batchBytes` sets the size of the requests. Set it if you use your own idempotency key and the topic's size limit
+   * is below 1 MiB.
    *
    * `batchBytes` fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB.
    */
@@ -243,14 +255,16 @@ export class Topic<V = unknown> {
   /** Returns a producer, whose records wait up to `lingerMs` for others. Close it, or declare it with `await using`. */
   producer(options: { lingerMs?: number; idempotencyKey?: boolean } = {}): Producer<V> {
     if (options && "unlessChanged" in options) {
-      throw new TypeError("A producer takes no condition. Call write or writeAll.");
+      throw new TypeError("A producer does not accept a condition. Call write or writeAll.");
     }
     const { lingerMs = 20, idempotencyKey = true } = checkedOptions("producer", options, [
       "lingerMs",
       "idempotencyKey",
     ]);
     if (typeof idempotencyKey !== "boolean") {
-      throw new TypeError("A producer takes no key of yours, because its requests differ from run to run.");
+      throw new TypeError(
+        "A producer does not accept an idempotency key, because its requests differ from run to run.",
+      );
     }
     return new Producer(
       new Writer(this.#http, this.#path, idempotencyKey),
@@ -259,12 +273,15 @@ export class Topic<V = unknown> {
     );
   }
 
-  /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
+  /**
+   * Yields each record from `start` (inclusive) to `end` (exclusive) once, and fetches pages as needed. `newestFirst`
+   * reads each partition backward in write order, and does not sort by timestamp.
+   */
   read(given: ReadOptions = {}): Records<V> {
     const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit", "split"]);
     requireValues(given);
     if (!((options.limit ?? 0) >= 0)) {
-      throw new RangeError("limit must be 0 or more. For all records, leave it out.");
+      throw new RangeError("limit must be 0 or more. For all records, omit it.");
     }
     if (options.split !== undefined) {
       refuseBesideASplit(options);
@@ -273,13 +290,14 @@ export class Topic<V = unknown> {
     const query = rangeOf(options);
     if (options.cursor && query.to !== undefined && !query.order) {
       throw new RangeError(
-        "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.",
+        "A read with a cursor cannot have an end, unless it is newest first." +
+          " To page through a range, read it newest first.",
       );
     }
     return this.#records(query, null, options, false);
   }
 
-  /** Cuts what `read` would give now into parts. Each is a text for `read({ split })`, in any process. */
+  /** Divides a read into splits. Each is a string for `read({ split })`, which any process can use. */
   async splits(given: SplitOptions = {}): Promise<Splits> {
     refuse("splits", given, ["cursor", "limit", "split"]);
     const options = checkedOptions("splits", given, [...RANGE, "signal"]);
@@ -287,7 +305,10 @@ export class Topic<V = unknown> {
     return findSplits(new Pages(this.#http, this.#path, options), this.name, this.#checked(rangeOf(options)));
   }
 
-  /** Aggregates what `read` would give, in groups. A large range runs in as many splits at once as the API allows. */
+  /**
+   * Aggregates the records that `read` would return. A large range is read with as many parallel requests as the API
+   * allows.
+   */
   async stats(given: StatsOptions = {}): Promise<Stats> {
     const options = checkedOptions("stats", given, ["start", "end", ...SELECTION, ...AGGREGATION, "onLost", "signal"]);
     requireValues(given);
@@ -299,7 +320,10 @@ export class Topic<V = unknown> {
     return new StatsRead(pages, this.name, query, options).read();
   }
 
-  /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
+  /**
+   * Works like `read`, and then waits for new records. With `start: "latest"`, it yields only new records. Await the
+   * result's `ready` before you write a record that it must see.
+   */
   follow(given: FollowOptions = {}): Records<V> {
     refuse("follow", given, ["split"]);
     const options = checkedOptions("follow", given, [...SEARCH, "maxWaitMs", "keepTrying"]);
@@ -331,7 +355,7 @@ export class Topic<V = unknown> {
     return offsets;
   }
 
-  /** Returns the queue of a group on this topic, without a request. */
+  /** Returns the queue of a group on this topic, without sending a request. */
   queue(group: string): Queue<V> {
     return new Queue({ http: this.#http, topic: this.name, group, form: this.#encoding.form });
   }
@@ -366,7 +390,7 @@ export class Topic<V = unknown> {
 
   #checked(query: Cursor["query"]): Cursor["query"] {
     if (query.exact_key !== undefined && (query.key ?? this.#encoding.keySubject) !== undefined) {
-      throw new RangeError("exactKey goes neither with key, nor with a key that has a schema.");
+      throw new RangeError("exactKey cannot be combined with key, or used for keys that have a schema.");
     }
     return query;
   }
@@ -375,18 +399,18 @@ export class Topic<V = unknown> {
 function refuse(call: string, given: object | null, names: (keyof ReadOptions)[]): void {
   const name = names.find((each) => ((given as ReadOptions | null)?.[each] ?? null) !== null);
   if (name) {
-    throw new RangeError(`${call} takes no ${name}. Give it only to read.`);
+    throw new RangeError(`${call} does not accept ${name}. Only read does.`);
   }
 }
 
 function refuseBesideASplit(options: ReadOptions): void {
   if (options.cursor) {
-    throw new RangeError("A split goes with no cursor. Leave out one of them.");
+    throw new RangeError("A split cannot be combined with a cursor. Omit one of them.");
   }
   const defaults: ReadOptions = { newestFirst: false, readCommitted: true };
   const given = RANGE.filter((name) => options[name] !== undefined && options[name] !== defaults[name]);
   if (given.length) {
-    throw new RangeError(`A split has its own selection. Give ${given.join(", ")} to splits, and not to read.`);
+    throw new RangeError(`A split already selects its records. Pass ${given.join(", ")} to splits, and not to read.`);
   }
 }
 
@@ -412,19 +436,17 @@ function listOf(given: string | string[] | undefined): string[] | undefined {
 function requireValues(given: ReadOptions | null): void {
   for (const name of NEED_VALUES) {
     if (given && name in given && (given[name] ?? null) === null) {
-      throw new RangeError(
-        `${name} is ${given[name] === null ? "null" : "undefined"}. To read without it, leave it out.`,
-      );
+      throw new RangeError(`${name} is ${given[name] === null ? "null" : "undefined"}. To read without it, omit it.`);
     }
   }
   if (given?.filters !== undefined && !given.filters.length) {
-    throw new RangeError("filters has no list of patterns. To read without it, leave it out.");
+    throw new RangeError("filters has no list of patterns. To read without it, omit it.");
   }
   if (given?.search === "") {
-    throw new RangeError("search is empty. To read without it, leave it out.");
+    throw new RangeError("search is empty. To read without it, omit it.");
   }
   if (given?.where?.trim() === "") {
-    throw new RangeError("where has no condition. To read without it, leave it out.");
+    throw new RangeError("where has no condition. To read without it, omit it.");
   }
   requireFields(given?.filters ?? [], "filters");
 }
@@ -433,7 +455,7 @@ function requireValues(given: ReadOptions | null): void {
 function requireFields(pattern: object, path: string): void {
   for (const [name, part] of Object.entries(pattern) as [string, unknown][]) {
     if (part === undefined) {
-      throw new RangeError(`${path}.${name} is undefined. To read without it, leave it out.`);
+      throw new RangeError(`${path}.${name} is undefined. To read without it, omit it.`);
     }
     if (typeof part === "object" && part) requireFields(part, `${path}.${name}`);
   }
@@ -442,7 +464,9 @@ function requireFields(pattern: object, path: string): void {
 function checkedRetention(retention: string): number {
   const ms = retentionMs(String(retention));
   if (Number.isNaN(ms)) {
-    throw new RangeError(`${JSON.stringify(retention)} is not a retention. Give a time such as "30d", or "forever".`);
+    throw new RangeError(
+      `${JSON.stringify(retention)} is not a valid retention. Pass a duration such as "30d", or "forever".`,
+    );
   }
   return ms;
 }

@@ -31,14 +31,14 @@ export function basisOf(given: unknown): Basis {
   // A version that is missing must not turn into a write without a condition.
   if (typeof given !== "number" || !Number.isSafeInteger(given) || given < -1) {
     throw new RangeError(
-      "unlessChanged takes what read has returned, or the last offset that you have seen; -1 if you have seen none." +
-        ` It takes no ${given === null || typeof given === "number" ? given : typeof given}.`,
+      "unlessChanged accepts the result of read, or the last offset that you have seen, or -1 if you have seen none." +
+        ` It does not accept ${given === null || typeof given === "number" ? given : typeof given}.`,
     );
   }
   return (target) => {
     const [partition, lacksKey] = [partitionOf(target, undefined), target.keys.has(undefined)];
     if (lacksKey && partition === undefined) {
-      throw new RangeError("With an offset in unlessChanged, give a key or a partition.");
+      throw new RangeError("With an offset in unlessChanged, specify a key or a partition.");
     }
     return { fields: { scope: lacksKey ? "partition" : "key", end_offset: given + 1 }, partition };
   };
@@ -47,7 +47,9 @@ export function basisOf(given: unknown): Basis {
 function partitionOf({ partitions }: Target, wanted: number | undefined): number | undefined {
   const [first, second] = [...new Set([...partitions, wanted])].filter((each) => each !== undefined);
   if (second !== undefined) {
-    throw new RangeError("A condition covers one partition, and the write goes to another. Leave out its partition.");
+    throw new RangeError(
+      "A condition covers one partition, but the write goes to another one. Omit the partition from the write.",
+    );
   }
   return first;
 }
@@ -88,8 +90,8 @@ export class Witness {
     const all = this.#ends.end_offsets ?? [];
     const [found, other] = hasKey ? this.#partitions : all.map((each) => each.partition_id);
     if (other !== undefined) {
-      const cure = hasKey ? "All writers of a key must choose the same" : "Give it a key or a partition";
-      throw new RangeError(`The read in unlessChanged has several partitions, and a condition covers one. ${cure}.`);
+      const advice = hasKey ? "All writers of a key must choose the same partition" : "Specify a key or a partition";
+      throw new RangeError(`The read in unlessChanged has several partitions, and a condition covers one. ${advice}.`);
     }
     const partition = partitionOf(target, found);
     const ends = all.filter((each) => (partition ?? each.partition_id) === each.partition_id);
@@ -99,25 +101,25 @@ export class Witness {
   #flaw(target: Target): string | undefined {
     const { topic, query } = this.#start;
     if (topic !== target.topic) {
-      return `is of ${topic}, not of ${target.topic}`;
+      return `is for the topic ${topic}, not ${target.topic}`;
     }
     if (this.#isSplit) {
-      return "is of a split, so it has seen only a part";
+      return "covers only a split, so it has not seen all records";
     }
     if (
       (query.to ?? query.search ?? query.regex ?? query.exclude ?? query.where ?? query.filters) !== undefined ||
       query.isolation_level !== "read_committed"
     ) {
-      return "must be committed, and have no end, search or filters";
+      return "must read committed records, and have no end, search or filters";
     }
     if (query.order && !this.#start.caught_up) {
-      return "goes back from a cursor, so it has not seen the newest records. Give the first read";
+      return "goes backward from a cursor, so it has not seen the newest records. Pass the first read";
     }
     if (this.hasLost) {
       return "has lost records";
     }
     if (!(this.hasEnded || (query.order && this.hasGivenARecord))) {
-      return "has not reached its end. Only one that is newest first may stop after a record";
+      return "has not reached its end. Only a newest-first read may stop after a record";
     }
     if (!this.#hasKey) {
       return undefined;
@@ -125,10 +127,11 @@ export class Witness {
     const [key] = target.keys;
     const asked = query.exact_key ?? toBase64(query.key as string);
     if (target.keys.size > 1 || (asked !== key && query.key !== `base64:${key}`)) {
-      return "is of one key, which each record of the write must have. That key cannot have a schema";
+      return "selects one key, so each record of the write must have that key, and the key cannot have a schema";
     }
     return [...this.#keys].some((each) => each !== key)
-      ? "has found the key with other bytes, such as quotes or a schema. A condition would miss those records"
+      ? "has found the key in a different encoding, such as with quotes or a schema." +
+          " A condition would miss those records"
       : undefined;
   }
 }

@@ -19,10 +19,10 @@ interface Line {
   partition_id?: number;
 }
 
-/** Another record came first, so nothing is stored. Read again, and decide again. */
+/** Nothing was stored, because a conflicting record was written first. Read again before you retry. */
 export class Conflict extends WriteError {
   override name = "Conflict";
-  /** The place of that record. */
+  /** The position of the conflicting record. */
   readonly partition: number;
   readonly offset: number;
 
@@ -73,7 +73,7 @@ export class ConditionalWriter extends Writer {
     if (cause.fields.error_code === CONFLICT) {
       return new Conflict(cause, this.failed);
     }
-    const advice = ` Do not decide again, but repeat this call with the idempotency key ${this.ownKey}.`;
+    const advice = ` Do not read and decide again. Repeat this call with the idempotency key ${this.ownKey}.`;
     return cause.mayHaveApplied
       ? new WriteError(cause, taken, new Map(), [...this.failed.keys()], this.failed, advice)
       : super.failure(cause, taken);
@@ -90,7 +90,7 @@ export class ConditionalWriter extends Writer {
         batch.push(entryOf(batch.length, record, encoding));
       } catch (problem) {
         this.refuse(batch.length, record, problem);
-        this.giveUp(batch, "a record of its request");
+        this.giveUp(batch, "another record in its request");
         this.throwFailure(this.giveUpRest(records, encoding, batch.length + 1));
       }
     }

@@ -46,7 +46,8 @@ const OPTIONS: Record<string, string> = {
 };
 
 export const NO_CURSOR =
-  "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none.";
+  "This read has no cursor. Only follow, a read without an end, and a newest-first read have one." +
+  " The read of a split never does.";
 
 export const textOf = (cursor: Cursor): string => encode(cursor.query.order ? { back: cursor } : cursor);
 
@@ -76,7 +77,7 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
   const fields = decode<Cursor & { back?: Cursor }>(given);
   const saved = fields?.back ?? fields;
   if (!saved?.query || saved.token === undefined || !saved.seen) {
-    throw new TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.");
+    throw new TidemarkError("The cursor is not valid. Pass it exactly as it was returned.");
   }
   if (saved.topic !== topic) {
     throw new TidemarkError(`The cursor is for the topic ${saved.topic}, not for ${topic}.`);
@@ -85,8 +86,8 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
   if (query.order !== asked.order) {
     throw new RangeError(
       query.order
-        ? "The cursor goes backwards. Give it only to a read that is newest first."
-        : "The cursor goes forwards, so its read is not newest first. Leave out one of them.",
+        ? "The cursor goes backward, so it requires a newest-first read."
+        : "The cursor goes forward, so it cannot be used in a newest-first read.",
     );
   }
   const plain = fromJson(toJson(asked)) as Query;
@@ -97,7 +98,8 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
     .map((name) => OPTIONS[name] ?? name);
   if (others.length) {
     throw new TidemarkError(
-      `The cursor is of a read that differs in: ${others.sort().join(", ")}. Select what that read did, or give no cursor.`,
+      `The cursor belongs to a read that differs in: ${others.sort().join(", ")}.` +
+        " Use the same options as that read, or omit the cursor.",
     );
   }
   const changed = Object.entries(plain).filter(([name]) => CHANGEABLE.includes(name));
@@ -107,7 +109,7 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
 /** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */
 function withEnds(start: Cursor, { end_offsets: ends = [], topic_id }: Progress): Cursor {
   if (start.topic_id && topic_id && start.topic_id !== topic_id) {
-    throw new TidemarkError("The topic was deleted and created again. Leave out the cursor to start again.");
+    throw new TidemarkError("The topic was deleted and created again. Omit the cursor to start again.");
   }
   const seen = Object.fromEntries(ends.map((end) => [end.partition_id, end.offset]));
   return start.caught_up ? { ...start, seen, caught_up: false, topic_id } : start;
@@ -119,8 +121,8 @@ function checked(start: Cursor, { end_offsets = [] }: Progress): Cursor {
   for (const [partition, offset] of Object.entries(start.seen)) {
     if (ends.size && offset >= (ends.get(Number(partition)) ?? 0)) {
       throw new TidemarkError(
-        `The cursor is above the end of partition ${partition}. The log was probably restored from a backup.` +
-          " Leave out the cursor, and start again at a time before the backup.",
+        `The cursor is beyond the end of partition ${partition}. The log was probably restored from a backup.` +
+          " Omit the cursor, and start again at a time before the backup.",
       );
     }
   }

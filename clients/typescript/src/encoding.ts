@@ -35,7 +35,7 @@ export function textsIn(bytes: Uint8Array): (start: number, end: number) => stri
 
 export function toBase64(data: string | Uint8Array): string {
   if (typeof data === "string" && !data.isWellFormed()) {
-    throw new TypeError("The text has half of a surrogate pair, which UTF-8 cannot store.");
+    throw new TypeError("The string has an unpaired surrogate, which UTF-8 cannot encode.");
   }
   if (hasBuffer) {
     return Buffer.from(data).toString("base64");
@@ -61,12 +61,12 @@ export function toJson(data: unknown): string {
       throw new TypeError(`JSON has no ${value}.`);
     }
     if (typeof value === "object" && value && !Array.isArray(value) && kindOf(value) !== "Object") {
-      throw new TypeError(`JSON has no ${kindOf(value)}. Give plain objects and arrays.`);
+      throw new TypeError(`JSON has no ${kindOf(value)}. Pass plain objects and arrays.`);
     }
     return typeof value === "bigint" ? JSON.rawJSON(String(value)) : value;
   }) as string | undefined;
   if (json === undefined) {
-    throw new TypeError(`JSON has no ${typeof data}. For a tombstone, give null.`);
+    throw new TypeError(`JSON has no ${typeof data}. For a tombstone, pass null.`);
   }
   return json;
 }

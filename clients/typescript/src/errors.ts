@@ -1,7 +1,7 @@
 /** A call has failed. The message says why, and what to do. */
 export class TidemarkError extends Error {
   override name = "TidemarkError";
-  /** The HTTP status; undefined if there was no answer. */
+  /** The HTTP status; undefined if there was no response. */
   readonly status: number | undefined;
   /** Kafka's name for the error, such as UNKNOWN_TOPIC_OR_PARTITION. */
   readonly kafkaError: string | undefined;
@@ -30,7 +30,7 @@ export class RecordsLost extends TidemarkError {
   constructor(topic: string, partition: number, fromOffset: number, toOffset: number, reason: string) {
     super(
       `The offsets ${fromOffset} to ${toOffset - 1} of partition ${partition} of ${topic} ${reason}.` +
-        " To go on without them, pass onLost.",
+        " To continue without them, pass onLost.",
     );
     this.partition = partition;
     this.fromOffset = fromOffset;
@@ -49,7 +49,7 @@ export function messageOf(failure: unknown): string {
     const { message, name } = Object(failure) as Partial<Error>;
     return String(message || (failure instanceof Error ? name : failure));
   } catch {
-    return "An object without a text was thrown.";
+    return "An object without a string representation was thrown.";
   }
 }
 

@@ -35,10 +35,9 @@ interface EventAnswer {
 /**
  * Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
  *
- * For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
- * With `deadLetters`, `Reject` makes the record a dead letter at once.
- * A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
- * Any other `statusCode` of 400 or more is a failure.
+ * For a subscription, it stops at the first failure to preserve the order. For a queue, it continues. With
+ * `deadLetters`, `Reject` makes the record a dead letter at once. A result with the `statusCode` 429 or 503 and the
+ * header Retry-After stops the batch, and pauses the invocations. Any other `statusCode` of 400 or more is a failure.
  */
 export function onRecords<V = unknown>(
   handler: Handler<V>,

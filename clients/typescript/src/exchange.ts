@@ -29,7 +29,7 @@ async function bodyOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }
   let size = 0;
   for (let chunk; (chunk = (await next()).value); chunks.push(chunk)) {
     if ((size += chunk.length) > MAX_ANSWER_BYTES) {
-      throw new RangeError("The answer is too large.");
+      throw new RangeError("The response is too large.");
     }
   }
   const whole = new Uint8Array(size);

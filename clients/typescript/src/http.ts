@@ -17,7 +17,8 @@ const ATTEMPTS_BEFORE_CONTACT = 5;
 /** A write on condition has met an open transaction, or a busy partition. */
 const NOTHING_STORED: unknown[] = [50301, 50302];
 const MAX_CLOCK_SKEW_MS = 300_000;
-const CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
+const CLOCK_ADVICE =
+  "The clock of this machine differs from that of AWS by more than five minutes. Correct the system time.";
 
 const NO_CONNECTION = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|bad port)$/;
 const NO_TLS = /CERT|SSL|TLS|SIGNATURE|^(EPROTO|ENOENT|EACCES|EISDIR)$/;
@@ -111,7 +112,7 @@ export class Http {
   }
 
   strangeAnswer(): TidemarkError {
-    const error = new TidemarkError(`${this.#root} does not answer like Tidemark's HTTP API. Check the URL.`);
+    const error = new TidemarkError(`${this.#root} does not respond like Tidemark's HTTP API. Check the URL.`);
     error.mayHaveApplied = true;
     return error;
   }
@@ -175,7 +176,7 @@ export class Http {
       // This is a new error, because the caller's own request was not sent.
       const isClear = problem instanceof TidemarkError && problem.status !== 404;
       const { message, status, isTemporary } = isClear ? problem : this.strangeAnswer();
-      const advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
+      const advice = " If you are not allowed to list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
       const isDenied = status === 403 && !message.endsWith(CLOCK_ADVICE);
       throw Object.assign(new TidemarkError(message + (isDenied ? advice : ""), status), { isTemporary });
     }
@@ -237,20 +238,20 @@ export class Http {
     const code = String((cause as { code?: unknown }).code ?? messageOf(cause));
     if (NO_TLS.test(code) && !this.#hasAnswered) {
       return new TidemarkError(
-        `No secure connection to ${this.#root} is possible: ${messageOf(cause).trim()}. Check that it has TLS, and give` +
-          " the certificate of its authority in TIDEMARK_CA.",
+        `Cannot establish a TLS connection to ${this.#root}: ${messageOf(cause).trim()}.` +
+          " Check that the server uses TLS, and set TIDEMARK_CA to the certificate of its certificate authority.",
       );
     }
     let error = this.strangeAnswer();
     if (NO_CONNECTION.test(code)) {
       error = new TidemarkError(
-        `No server answers at ${this.#root}. Start one with "tidemark local", or correct TIDEMARK_URL.`,
+        `No server responds at ${this.#root}. Start one with "tidemark local", or correct TIDEMARK_URL.`,
       );
     } else if (this.#hasAnswered) {
-      error = new TidemarkError(`The connection to ${this.#root} broke, or had no answer in time.`);
+      error = new TidemarkError(`The connection to ${this.#root} was lost, or the request timed out.`);
       error.mayHaveApplied = true;
     } else if (isLate) {
-      error = new TidemarkError(`${this.#root} gave no answer within the timeout. It may be starting or overloaded.`);
+      error = new TidemarkError(`${this.#root} sent no response within the timeout. It may be starting or overloaded.`);
       error.mayHaveApplied = true;
     }
     error.isTemporary = true;
@@ -281,13 +282,13 @@ export class Http {
       const isFarOff = Math.abs(Date.parse(date ?? "") - Date.now()) > MAX_CLOCK_SKEW_MS;
       const isClock = (needsClock && isFarOff) || /^Signature (expired|not yet current)/.test(reason);
       const advice = isClock ? CLOCK_ADVICE : this.#login.advice;
-      message = `${this.#root} has refused ${call} with status ${status} (${reason}). ${advice}`;
+      message = `${this.#root} rejected ${call} with status ${status} (${reason}). ${advice}`;
     } else if (status < 400) {
-      message = `${this.#root} redirects, and the client follows no redirect. Give the final URL.`;
+      message = `${this.#root} returned a redirect, which the client does not follow. Use the final URL.`;
     } else if (!isOwn && (status === 404 || status === 405)) {
       message = `${this.#root} does not have Tidemark's route ${call}. Check the URL.`;
     } else if (!isOwn) {
-      message = `${this.#root} has answered ${call} with status ${status} (${reason}).`;
+      message = `${this.#root} responded to ${call} with status ${status} (${reason}).`;
     }
     const error = new TidemarkError(message, status, fields.kafka_error);
     error.fields = isOwn ? fields : {};

@@ -1,4 +1,4 @@
-/** A client for Tidemark, the log and queue that needs no servers. Begin with `Tidemark`. */
+/** A client for Tidemark, a serverless event log and queue. Start with `Tidemark`. */
 
 export { Tidemark, Topic } from "./client.ts";
 export type {

@@ -25,7 +25,7 @@ export interface ConnectOptions {
   sign?: boolean;
   /** By default AWS_ACCESS_KEY_ID and the others, as on Lambda. A provider of the AWS SDK works too. */
   credentials?: Renewable<AwsCredentials>;
-  /** Ends a request with all its retries; 60,000 by default. */
+  /** The timeout for a request, including all its retries; 60,000 by default. */
   timeoutMs?: number;
 }
 
@@ -61,7 +61,9 @@ export function chooseLogin(url: string, options: ConnectOptions): Login {
   const gatewayRegion = GATEWAY.exec(hostname)?.[1];
   const sign = options.sign || options.credentials !== undefined;
   if (options.user && (sign || gatewayRegion)) {
-    throw new TidemarkError("An API Gateway has no users. Leave out the user, or give the URL of a server.");
+    throw new TidemarkError(
+      "API Gateway does not support a user and a password. Omit the user, or use the URL of a server.",
+    );
   }
   const user = options.user ?? (options.token || gatewayRegion ? undefined : variable("TIDEMARK_USER"));
   const token = options.token ?? variable("TIDEMARK_TOKEN");
@@ -72,7 +74,7 @@ export function chooseLogin(url: string, options: ConnectOptions): Login {
     return token ? withToken(token) : NOBODY;
   }
   if (protocol !== "https:" && !THIS_MACHINE.test(hostname)) {
-    throw new TidemarkError(`Others could read a password on its way to ${url}. Begin the URL with https://.`);
+    throw new TidemarkError(`The password would be sent unencrypted to ${url}. Use a URL that starts with https://.`);
   }
   // Editors add a byte order mark and line ends to the file that fills the variable.
   return withPassword(user, options.password ?? environment().TIDEMARK_PASSWORD?.replace(/^\uFEFF|[\r\n]+$/g, ""));
@@ -81,8 +83,8 @@ export function chooseLogin(url: string, options: ConnectOptions): Login {
 const NOBODY: Login = {
   headers: () => Promise.resolve({}),
   advice:
-    "It needs a login. Set TIDEMARK_USER and TIDEMARK_PASSWORD, or TIDEMARK_TOKEN. For an API Gateway with a custom" +
-    " domain, pass sign: true.",
+    "Authentication is required. Set TIDEMARK_USER and TIDEMARK_PASSWORD, or TIDEMARK_TOKEN." +
+    " For an API Gateway with a custom domain, pass sign: true.",
 };
 
 function withToken(token: Renewable<string>): Login {
@@ -90,7 +92,7 @@ function withToken(token: Renewable<string>): Login {
     async headers() {
       const text = await current(token);
       if (!/^[!-~]+$/.test(text)) {
-        throw new TidemarkError('Give only the token, without "Bearer" and without spaces.');
+        throw new TidemarkError('Pass only the token, without "Bearer" and without spaces.');
       }
       return { authorization: `Bearer ${text}` };
     },
@@ -101,7 +103,7 @@ function withToken(token: Renewable<string>): Login {
 
 function withPassword(user: string, password: Renewable<string> | undefined): Login {
   if (user.includes(":") || !password) {
-    throw new TidemarkError("Give the name alone in TIDEMARK_USER, and the password in TIDEMARK_PASSWORD.");
+    throw new TidemarkError("Set TIDEMARK_USER to the user name only, and TIDEMARK_PASSWORD to the password.");
   }
   return {
     headers: async () => ({ authorization: `Basic ${toBase64(`${user}:${await current(password)}`)}` }),
@@ -122,7 +124,7 @@ function credentialsOfEnvironment(): AwsCredentials {
 
 function signature(region: string | undefined, credentials: Renewable<AwsCredentials>): Login {
   if (!region) {
-    throw new TidemarkError("A signature needs the region of the API. Set AWS_REGION.");
+    throw new TidemarkError("Signing requests requires the region of the API. Set AWS_REGION.");
   }
   return {
     async headers(method, url, body) {
@@ -133,7 +135,8 @@ function signature(region: string | undefined, credentials: Renewable<AwsCredent
       return Object.fromEntries((await signer.sign()).headers);
     },
     advice:
-      "Your AWS identity needs the IAM right execute-api:Invoke for this call, and credentials that have not expired.",
+      "Your AWS identity needs the IAM permission execute-api:Invoke for this call, and credentials that have not" +
+      " expired.",
   };
 }
 

@@ -137,7 +137,7 @@ export class RowMerge {
   }
 
   #checkLimits(): void {
-    const smaller = "Ask for a larger unit of time, fewer fields or fewer records, or raise maxGroups.";
+    const smaller = "Ask for larger time buckets, fewer fields or fewer records, or raise maxGroups.";
     const [maxEntries, maxChars] = [ENTRIES_PER_GROUP * this.#maxGroups, CHARS_PER_GROUP * this.#maxGroups];
     if (this.#groups.size > this.#maxGroups) {
       throw new TidemarkError(`There are more than ${this.#maxGroups} groups. ${smaller}`);

@@ -54,7 +54,7 @@ export class Pages {
         if (!(this.#settings.keepTrying && isOutage(error))) {
           throw error;
         }
-        warn(`The follower goes on after this error: ${messageOf(error)}`);
+        warn(`The follower continues after this error: ${messageOf(error)}`);
         await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);
       }
     }

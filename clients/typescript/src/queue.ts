@@ -34,20 +34,22 @@ export class Queue<V = unknown> {
   /**
    * Calls the handler for each record, until `stop`, Ctrl-C or SIGTERM. Creates the queue if it is missing.
    *
-   * A handler that returns accepts its record. An exception releases it for another try, and `Reject` gives it up.
+   * A handler that returns accepts its record. An exception releases it for another delivery, and `Reject` rejects it.
    */
   async work(handler: Handler<V>, options: WorkOptions = {}): Promise<void> {
     checkHandler(handler);
     const given = checkedOptions("work", options, ["concurrency", "lockMs", "maxWaitMs", "handlerTimeoutMs"]);
     const { concurrency = 1, lockMs = 30_000, maxWaitMs = 0, handlerTimeoutMs = Infinity } = given;
     if (!(handlerTimeoutMs > 0)) {
-      throw new RangeError("handlerTimeoutMs must be above 0. For no limit, leave it out.");
+      throw new RangeError("handlerTimeoutMs must be greater than 0. For no limit, omit it.");
     }
     if (!Number.isInteger(concurrency) || concurrency < 1) {
       throw new RangeError("concurrency must be a whole number of at least 1.");
     }
     if (this.#worker) {
-      throw new TidemarkError("This queue object is at work already. Raise concurrency, or get another one.");
+      throw new TidemarkError(
+        "work is already running on this queue object. Increase the concurrency, or create another queue object.",
+      );
     }
     const path = pathOf(this.#address);
     const create = async (): Promise<void> => {
@@ -66,7 +68,7 @@ export class Queue<V = unknown> {
     }
   }
 
-  /** Lets `work` resolve when its running handlers have ended, and are acknowledged. */
+  /** Makes `work` resolve once the running handlers have finished and are acknowledged. */
   stop(): void {
     this.#worker?.stop();
   }

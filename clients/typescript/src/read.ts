@@ -10,10 +10,10 @@ import { type Form, TopicRecord } from "./records.ts";
 
 const PAUSE_MS = 1000;
 const SECOND_LOOP =
-  "A read is for one loop, and a second one would miss records. Keep them in an array, or read again.";
+  "A read can be iterated only once, because a second loop would miss records. Keep them in an array, or read again.";
 
 export interface ReaderOptions {
-  /** Gets the offsets that retention has deleted before the read reached them. Without it, they end the read. */
+  /** Receives the offsets that retention deleted before the read reached them. Without it, the read throws. */
   onLost?: (lost: RecordsLost) => unknown;
   /** Ends the read, which then throws the signal's reason. */
   signal?: AbortSignal;
@@ -22,18 +22,18 @@ export interface ReaderOptions {
 /** The records of `read` or `follow`. A loop continues after `next()` or a `break`, and `return()` ends the read. */
 export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, void> {
   /**
-   * A text with which `read` or `follow` goes on after the last record of the loop. It also moves while none matches.
-   * If this read is newest first, only another such read takes it.
+   * A string with which `read` or `follow` resumes after the last record that was returned. It also advances while no
+   * record matches. The cursor of a newest-first read is only valid for another newest-first read.
    */
   readonly cursor: string;
-  /** Resolves when the start "latest" is fixed. Each record that is written after that comes. */
+  /** Resolves once the position of "latest" has been determined. Every record written after that is returned. */
   readonly ready: Promise<void>;
   /**
-   * For each partition, how many offsets the read leaves out because a transaction is open. It has only those whose
-   * records may have times in the range, and is empty until the loop has begun.
+   * For each partition, how many offsets the read omits because a transaction is open. It includes only partitions
+   * whose omitted records may be in the time range, and is empty until the iteration has started.
    */
   readonly heldBack: ReadonlyMap<number, number>;
-  /** How many records the read has left out so far, because it could not parse them or compare their value. */
+  /** How many records the read has skipped so far, because it could not parse them or compare their value. */
   readonly uncompared: number;
 }
 
@@ -220,13 +220,13 @@ function checkUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
   const search = `on ${example.field}` + (mark ? ` with a decimal ${mark}` : "");
   if (example.expected === "fields") {
     warnOnce(
-      `In ${topic}, the read leaves out records that might match, but could not be parsed or compared`,
-      `: ${count} so far, such as ${toJson(example.value)}. Give their format with parse.`,
+      `In ${topic}, the read skips records that might match, but could not be parsed or compared`,
+      `: ${count} so far, such as ${toJson(example.value)}. Specify their format with parse.`,
     );
     return;
   }
   warnOnce(
-    `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
+    `In ${topic}, the filters ${search} skip records whose value could not be compared`,
     `: ${count} so far, such as ${toJson(example.value)}.`,
   );
 }

@@ -18,14 +18,14 @@ import { TidemarkError } from "./errors.ts";
 import { checkedOptions } from "./options.ts";
 import { type Time, timeMs } from "./times.ts";
 
-/** Fixes the type of values. */
+/** The type in which values are written and read. */
 export type Form = "auto" | "json" | "text" | "bytes";
 
 type HeaderValue = string | Uint8Array | null;
 
-/** A record to write. Without a partition, its key chooses one, as with Kafka's Java client. */
+/** A record to write. Without a partition, the key determines it, as in Kafka's Java client. */
 export interface NewRecord<V = unknown> {
-  /** Bytes and text stay as they are, null is a tombstone, and all else becomes JSON. */
+  /** Bytes and strings are stored as they are, null is a tombstone, and everything else is stored as JSON. */
   value: V | null;
   key?: unknown;
   /** An object, or pairs if a name repeats. */
@@ -46,8 +46,8 @@ export interface Position {
   partition: number;
   offset: number;
   /**
-   * Present if an earlier request with your idempotency key had stored the record. That can be a try of this call
-   * whose reply was lost.
+   * Present if an earlier request with your idempotency key had already stored the record. That request can be an
+   * earlier attempt of this call whose response was lost.
    */
   repeated?: true;
 }
@@ -93,7 +93,7 @@ export function toStored(data: unknown, form: Form = "auto"): string | Uint8Arra
   if (!isBinary && (form === "auto" || form === "json")) {
     return toJson(data);
   }
-  throw new TypeError(`A topic with the form "${form}" takes no ${isBinary ? "bytes" : typeof data}.`);
+  throw new TypeError(`A topic with the form "${form}" does not accept ${isBinary ? "bytes" : typeof data}.`);
 }
 
 const base64Of = (data: unknown, form?: Form): string | null => (data === null ? null : toBase64(toStored(data, form)));
@@ -149,11 +149,12 @@ export class TopicRecord<V = unknown> {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Null without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
+  /** The key, or null. A key with a schema is decoded. Any other key is a string if possible, or else bytes. */
   readonly key: unknown;
   /**
-   * Null for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes.
-   * A whole number above 2^53 is a bigint.
+   * The value, or null for a tombstone. A value with a schema is decoded, and a string that a client wrote stays a
+   * string. Any other value is parsed JSON if possible, or else a string, or else bytes. An integer above 2^53 is a
+   * bigint, which `JSON.stringify` rejects. Use `text` to get the stored JSON.
    */
   declare readonly value: V;
   /** How often a queue has delivered the record, this time included. Undefined outside of queues. */
@@ -193,7 +194,7 @@ export class TopicRecord<V = unknown> {
     }
   }
 
-  /** Returns the record that a read would give after this write, for the test of a handler. */
+  /** Returns the record that a read would return after this write. Use it to test a handler. */
   static of<V>(value: V, options: RecordOptions = {}): TopicRecord<V> {
     const given = checkedOptions("of", options, [
       "key",
@@ -218,7 +219,7 @@ export class TopicRecord<V = unknown> {
     return new TopicRecord(given.topic ?? "test", fields, form);
   }
 
-  /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
+  /** Returns a subscription's event, to test a function with. The offset of a plain value is its index. */
   static event(...values: unknown[]): {
     eventSource: string;
     bootstrapServers: string;
@@ -279,13 +280,13 @@ export class TopicRecord<V = unknown> {
       .map(({ name, value }) => [name, value === null ? null : fromBase64(value)]));
   }
 
-  /** The fields that the read has named in `fields`, without the missing ones. Those of a log line are strings. */
+  /** The fields that the read requested with `fields`, except missing ones. The fields of a log line are strings. */
   get fields(): Record<string, unknown> {
     const found = this.#fields.fields;
     if (found === undefined) {
       throw new TidemarkError(
-        `${this.place} came without fields. Name them in the option fields of the read.` +
-          " A record that is too large to fit into a response with its fields also comes without them.",
+        `${this.place} was read without fields. Request them with the option fields of the read.` +
+          " A record also has no fields if they would make it too large for a response.",
       );
     }
     // Python's NaN is no JSON, and stays a string.
@@ -294,13 +295,13 @@ export class TopicRecord<V = unknown> {
     );
   }
 
-  /** The mark of the replay that has sent the record. A later replay has a higher one. Undefined outside of replays. */
+  /** The marker of the replay that delivered the record, if any. A later replay has a higher marker. */
   get replay(): number | undefined {
     const mark = new TextDecoder().decode(new Map(this.headers).get("tidemark-replay") ?? undefined);
     return /^\d{1,15}$/.test(mark) ? Number(mark) : undefined;
   }
 
-  /** A text with which `read` or `follow` goes on after this record. */
+  /** A string with which `read` or `follow` resumes after this record. */
   get cursor(): string {
     if (!this.#cursors) {
       throw new TidemarkError(NO_CURSOR);
@@ -309,7 +310,7 @@ export class TopicRecord<V = unknown> {
   }
 
   /**
-   * Gives `JSON.stringify` the whole record. Headers are pairs of a name and a text. Bytes that are no text become a
+   * Lets `JSON.stringify` serialize the whole record. Headers are pairs of strings. Bytes that are not text become a
    * string such as "base64:/w==", and a bigint keeps its digits.
    */
   toJSON(): {
@@ -392,6 +393,6 @@ export class TopicRecord<V = unknown> {
   }
 
   #isNot(what: string): TidemarkError {
-    return new TidemarkError(`The value of ${this.place} is not ${what}. Its property bytes has what is stored.`);
+    return new TidemarkError(`The value of ${this.place} is not ${what}. The property bytes has the stored value.`);
   }
 }

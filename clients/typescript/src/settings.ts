@@ -42,8 +42,8 @@ export async function compareSettings(http: Http, topic: string, partitions: num
   const less = keepingLess(found, valuesOf(configs)).map((name) => `${name} is ${found.get(name)}`);
   if (less.length) {
     throw new TidemarkError(
-      `The topic ${topic} exists, and keeps less than create asks for: ${less.join("; ")}.` +
-        ' Change that with "tidemark topics configure", or ask for what the topic has.',
+      `The topic ${topic} exists, and retains less data than create requests: ${less.join("; ")}.` +
+        ' Change that with "tidemark topics configure", or pass the current settings of the topic.',
     );
   }
   if (differences.length) {

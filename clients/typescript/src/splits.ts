@@ -10,11 +10,11 @@ const LARGEST_BYTES = 64 << 20;
 /** With several splits for each reader, all readers end at about the same time. */
 const SPLITS_FOR_EACH_READER = 4;
 
-/** The texts for `read({ split })`: by partition, and in each partition in the order of the read. */
+/** The strings for `read({ split })`, sorted by partition, and within a partition in the order of the read. */
 export interface Splits extends Array<string> {
-  /** Read at most so many splits at once, in all processes together. More can make writes fail. */
+  /** Read at most this many splits at once, in all processes together. More can make writes fail. */
   readonly maxParallel: number;
-  /** For each partition, how many offsets the splits leave out because a transaction is open. */
+  /** For each partition, how many offsets the splits omit because a transaction is open. */
   readonly heldBack: ReadonlyMap<number, number>;
 }
 
@@ -56,7 +56,9 @@ export async function planTokens(pages: Pages, query: Query): Promise<Splits> {
 export function parseSplit(topic: string, given: string): Cursor {
   const saved = decode<{ split?: Cursor }>(given)?.split;
   if (!saved?.query || saved.token === undefined) {
-    throw new TidemarkError("The split is damaged. Pass one text of splits(), exactly as it was given.");
+    throw new TidemarkError(
+      "The split is not valid. Pass one of the strings from splits(), exactly as it was returned.",
+    );
   }
   if (saved.topic !== topic) {
     throw new TidemarkError(`The split is for the topic ${saved.topic}, not for ${topic}.`);

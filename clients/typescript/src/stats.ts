@@ -14,10 +14,10 @@ import { planTokens } from "./splits.ts";
 export interface AggregationOptions {
   /** A unit, or a duration below a day, such as "10s", "5m" or "1h30m". */
   by?: "minute" | "hour" | "day" | "week" | "month" | "year" | `${number}${string}`;
-  /** Such as "Europe/Oslo", for `by`, and for a `start` or `end` that names no zone. Without it, units and dates are in UTC. */
+  /** The time zone for `by`, and for a `start` or `end` without one, such as "Europe/Oslo". The default is UTC. */
   zone?: string;
   groupBy?: string | readonly string[];
-  /** The fields to add up. */
+  /** The fields to aggregate. */
   numbers?: string | readonly string[];
   /** The fields to take from the record with the greatest timestamp in each group. */
   last?: string | readonly string[];
@@ -25,11 +25,11 @@ export interface AggregationOptions {
   percentiles?: Readonly<Record<string, number | readonly number[]>>;
   /** Rounds the percentiles to this many significant digits, which needs less memory. */
   digits?: number;
-  /** The fields whose different values are counted. */
+  /** The fields whose distinct values are counted. */
   distinct?: string | readonly string[];
   /** More groups are an error, and so are ten times as many values for `percentiles` and `distinct`. The default is 100,000. */
   maxGroups?: number;
-  /** Sends fewer requests at once than the API allows. */
+  /** Limits the number of parallel requests to fewer than the API allows. */
   maxParallel?: number;
 }
 
@@ -40,11 +40,11 @@ export interface Numbers {
   min: number;
   max: number;
   average: number;
-  /** With all their digits. */
+  /** The same numbers without rounding, as strings. */
   exact: { sum: string; min: string; max: string };
 }
 
-/** The records that have one time and the same names. Each object has the fields that the call has named. */
+/** The records with the same time bucket and group key. Each object has the fields that the call requested. */
 export interface Group {
   /** The start of the time bucket. */
   time: Date | null;
@@ -54,14 +54,14 @@ export interface Group {
   last: Record<string, unknown>;
   /** By field, and then by percent. */
   percentiles: Record<string, Record<number, number> | null>;
-  /** The same with all their digits. */
+  /** The same percentiles as strings, which keep all digits. */
   exactPercentiles: Record<string, Record<number, string> | null>;
   distinct: Record<string, number>;
 }
 
-/** The groups by time, and then by their names. A call with neither has one group, also for no records. */
+/** The groups, sorted by time and group key. Without `by` and `groupBy`, there is always exactly one group. */
 export interface Stats extends Array<Group> {
-  /** How many records have a value that could not be added or compared. */
+  /** How many records have a value that could not be aggregated or compared. */
   readonly uncompared: number;
   /** For each partition, how many offsets are left out because a transaction is open. */
   readonly heldBack: ReadonlyMap<number, number>;
@@ -82,7 +82,7 @@ const OPTIONS = Object.keys(KINDS) as (keyof typeof KINDS)[];
 
 const LOSSES = [
   ["lost", "were deleted before the read reached them"],
-  ["too_large", "are too large, cannot be decoded, or have too long a name for a group"],
+  ["too_large", "are too large, cannot be decoded, or have a group key that is too long"],
 ] as const;
 
 /** Is used once. It merges pages in any order. */
@@ -140,7 +140,7 @@ export class StatsRead {
     if (this.#example?.expected === "fields") {
       warn(
         `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be parsed or compared.` +
-          " At least one is a text that might count, but that no format of parse fits," +
+          " At least one is text that might count, but that matches none of the formats in parse," +
           ` such as ${toJson(this.#example.value)}.`,
       );
     } else if (this.#example?.expected === "time") {
@@ -150,7 +150,8 @@ export class StatsRead {
       );
     } else if (this.#example) {
       warn(
-        `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be added or compared, such as` +
+        `In ${this.#topic}, ${this.#uncompared} of the records have a value that could not be aggregated or` +
+          " compared, such as" +
           ` ${toJson(this.#example.value)} in ${this.#example.field}. A sum takes only numbers, and a record counts only if it` +
           " meets the conditions. To see such values, group by that field, or ask for its last value.",
       );

@@ -3,7 +3,7 @@
 import { kindOf } from "./encoding.ts";
 
 /**
- * A Date, a Temporal.Instant or ZonedDateTime, milliseconds since 1970, or a text such as "-1h", "now", "2026-05" or
+ * A Date, a Temporal.Instant or ZonedDateTime, milliseconds since 1970, or a string such as "-1h", "now", "2026-05" or
  * "2026-05-20" (both in UTC), or "2026-05-20 16:00+02:00".
  */
 export type Time = Date | { readonly epochMilliseconds: number } | number | string;
@@ -43,8 +43,8 @@ export function timeMs(time: Time): number {
   const ms = msOf(time);
   if (!Number.isSafeInteger(ms) || ms < 0) {
     throw new RangeError(
-      `${typeof time === "string" ? JSON.stringify(time) : String(time)} is not a clear time since 1970.` +
-        " Give a Date, a Temporal.Instant or ZonedDateTime, milliseconds, or a text such as" +
+      `${typeof time === "string" ? JSON.stringify(time) : String(time)} is not an unambiguous time since 1970.` +
+        " Pass a Date, a Temporal.Instant or ZonedDateTime, milliseconds, or a string such as" +
         ' "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00".',
     );
   }

@@ -25,9 +25,9 @@ export interface WorkOptions {
   concurrency?: number;
   /** How long the records of a crashed worker stay locked; 30,000 by default. Locks are renewed while handlers run. */
   lockMs?: number;
-  /** Lets an idle worker wait in its request. That is free on a server, but not on Lambda. */
+  /** Enables long polling, which is free on a server, but billed on Lambda. */
   maxWaitMs?: number;
-  /** A handler that takes longer loses its lock, and the worker goes on without it. */
+  /** A handler that takes longer loses its lock, and the worker continues without it. */
   handlerTimeoutMs?: number;
 }
 
@@ -140,14 +140,14 @@ export class Worker<V> {
     this.#mayCreate = false;
     if (answer.retry_backoff_unset) {
       warnOnce(
-        `The group ${this.#source.group} sets no wait, so a short outage can use up all deliveries of a record.` +
-          ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.' +
-          " Without share.isolation.level=read_committed, it also gets aborted records.",
+        `The group ${this.#source.group} has no retry backoff, so a short outage can use up all deliveries of a` +
+          ' record. Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.' +
+          " Without share.isolation.level=read_committed, it also receives aborted records.",
       );
     }
     this.#unsent = this.#unsent.filter((outcome) => !sent.includes(outcome));
     if (answer.results.slice(0, renewed.length).includes("LOCK_LOST")) {
-      warn("A lock has ended while its handler ran, so another worker may handle the same record.");
+      warn("A lock expired while its handler was running, so another worker may handle the same record.");
     }
     const records = answer.data ?? [];
     for (const { lock } of records) {
@@ -171,7 +171,7 @@ export class Worker<V> {
       this.#mayCreate = false;
       await this.#source.create();
     } else if (isOutage(error) && mayGoOn) {
-      warn(`The worker goes on after this error: ${error.message}`);
+      warn(`The worker continues after this error: ${error.message}`);
       this.#outageUntil = performance.now() + (wasBusy ? FIRST_PAUSE_MS : OUTAGE_PAUSE_MS);
     } else {
       // The records that cannot be acknowledged come again when their locks end.
@@ -192,7 +192,7 @@ export class Worker<V> {
       this.#letGo(delivery.lock);
       warn(`The handler for ${record.place} has run for more than ${limitMs} ms. Its lock is no longer renewed.`);
       if (++this.#hanging === MAX_HANGING) {
-        warn(`${MAX_HANGING} handlers hang. The worker takes no records until one of them ends.`);
+        warn(`${MAX_HANGING} handlers are hanging. The worker receives no records until one of them returns.`);
       }
     };
     // A longer time would overflow, and end at once.

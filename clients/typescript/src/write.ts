@@ -14,12 +14,12 @@ export const BATCH_BYTES = 1 << 20;
 const BATCH_FRAME_BYTES = 64;
 
 const OTHER_VERSION =
-  "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
-  " its schema.";
+  "An earlier call with this idempotency key stored different bytes." +
+  " They may be this record, encoded with an earlier version of its schema.";
 const OTHER_RECORD =
-  "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+  "A record was not stored, because an earlier call with this idempotency key stored a different record in its place.";
 const SAME_EVENT = " If it is the same event again, it is stored already. Only a new event needs a new key.";
-const OTHER_NUMBER = "An earlier call with this idempotency key had another number of records.";
+const OTHER_NUMBER = "An earlier call with this idempotency key had a different number of records.";
 
 type Failure = [Entry, TidemarkError];
 
@@ -35,7 +35,7 @@ export class WriteError extends TidemarkError {
   readonly refused: ReadonlyMap<number, string>;
   /** The records that may or may not be stored. */
   readonly unknown: readonly number[];
-  /** The key with which to repeat the whole call. Undefined if it sent no key, or several of the client's own. */
+  /** The key with which to repeat the whole call. Undefined if the call sent no key, or several generated keys. */
   readonly idempotencyKey: string | undefined;
   readonly #records: ReadonlyMap<number, NewRecord>;
   readonly #taken: number;
@@ -125,7 +125,7 @@ export class Writer {
     this.#sendsKeys = idempotencyKey !== false;
     this.ownKey = typeof idempotencyKey === "boolean" ? undefined : String(idempotencyKey);
     if (this.ownKey !== undefined && !/^[!-~]{1,200}$/.test(this.ownKey)) {
-      throw new RangeError("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
+      throw new RangeError("An idempotency key must have 1 to 200 ASCII characters, without spaces.");
     }
     if (batchBytes !== undefined && !(batchBytes > 0 && batchBytes <= BATCH_BYTES)) {
       throw new RangeError(`batchBytes must be 1 to ${BATCH_BYTES}.`);
@@ -181,7 +181,7 @@ export class Writer {
       if (bad) {
         this.refuse(taken - 1, ...bad);
       }
-      this.giveUp(waiting, "a record of its request");
+      this.giveUp(waiting, "another record in its request");
       this.throwFailure(hasStopped ? this.giveUpRest(records, encoding, taken) : taken);
     }
     return taken;
@@ -274,17 +274,17 @@ export class Writer {
   /** Names one way on, which stores no record twice. */
   #wayOn(cause: TidemarkError, taken: number, isCertain: boolean): string {
     if (this.#hasKeyOtherRecords) {
-      return " Read the topic, and write only the records that it lacks, with a new key.";
+      return " Read the topic, and write only the missing records, with a new key.";
     }
-    const cure = this.#culprit === undefined ? " Remove the cause" : ` Mend or leave out record ${this.#culprit}`;
+    const advice = this.#culprit === undefined ? " Fix the cause" : ` Fix or omit record ${this.#culprit}`;
     const isPartial = isCertain && this.failed.size < taken;
     if (!this.ownKey || taken === 1) {
-      return isPartial ? `${cure}, and write only the records that are not stored.` : "";
+      return isPartial ? `${advice}, and write only the records that are not stored.` : "";
     }
     // Without the bad record, a repeated call may cut the stored records into other requests.
     return isPartial && [400, 404, 413, 422].includes(cause.status ?? 0)
-      ? `${cure}, and write only the records that are not stored, with a new key.`
-      : `${cure}, and repeat the whole call with the same key.`;
+      ? `${advice}, and write only the records that are not stored, with a new key.`
+      : `${advice}, and repeat the whole call with the same key.`;
   }
 
   /** The cause is the first error of a record that has not only failed because of another one. */

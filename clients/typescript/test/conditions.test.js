@@ -53,7 +53,7 @@ test("an unknown outcome names the key that repeats the call", async (t) => {
   const api = await start(t, refusal(504, {}), refusal(403, {}), STORED);
 
   const { message } = await api.topic.write("v", { key: "k", unlessChanged: 4 }).catch((thrown) => thrown);
-  const [, idempotencyKey] = /Do not decide again, .* key (\S+)\.$/.exec(message);
+  const [, idempotencyKey] = /Do not read and decide again\. .* key (\S+)\.$/.exec(message);
   await api.topic.write("v", { key: "k", unlessChanged: 4, idempotencyKey });
 
   assert.equal(new Set(api.keys()).size, 1);
@@ -74,7 +74,7 @@ test("what is no version is refused", async (t) => {
   }
   await assert.rejects(api.topic.write("v", { key: "k", unless_changed: 4 }));
   await assert.rejects(api.topic.writeAll([{ value: "v", key: "k", unlessChanged: 4 }]));
-  assert.throws(() => api.topic.producer({ unlessChanged: 4 }), /no condition/);
+  assert.throws(() => api.topic.producer({ unlessChanged: 4 }), /does not accept a condition/);
 
   assert.deepEqual(api.requests, []);
 });

@@ -67,7 +67,7 @@ test("a cursor does not pass a loss that has ended the read", async (t) => {
   await assert.rejects(records.next(), /were deleted/);
 
   assert.equal(records.cursor, before);
-  assert.throws(() => api.topic.read({ end: "now" }).cursor, /no end/);
+  assert.throws(() => api.topic.read({ end: "now" }).cursor, /without an end/);
 });
 
 test("the third page is fetched ahead until the reader is closed", async (t) => {
@@ -127,14 +127,14 @@ test("undefined and null are open ends", async (t) => {
 });
 
 for (const offsets of [[], [0], [0, 1, 2]]) {
-  test(`one loop continues after next() in a read of ${offsets.length} records`, async (t) => {
+  test(`iterated only once continues after next() in a read of ${offsets.length} records`, async (t) => {
     const { topic } = await start(t, page(offsets.map((offset) => fields(offset))));
     const records = topic.read({ end: "now" });
 
     await records.next();
 
     assert.deepEqual(await offsetsOf(records), offsets.slice(1));
-    await assert.rejects(offsetsOf(records), /one loop/);
+    await assert.rejects(offsetsOf(records), /iterated only once/);
   });
 }
 
@@ -149,7 +149,7 @@ test("a loop continues on the next page after a loop that was left with break", 
   }
 
   assert.deepEqual(await offsetsOf(records), [1, 2]);
-  await assert.rejects(offsetsOf(records), /one loop/);
+  await assert.rejects(offsetsOf(records), /iterated only once/);
 });
 
 test("a loop continues after the next() of a follower, but not after return()", async (t) => {
@@ -163,5 +163,5 @@ test("a loop continues after the next() of a follower, but not after return()", 
   }
   await replies.return();
 
-  await assert.rejects(offsetsOf(replies), /one loop/);
+  await assert.rejects(offsetsOf(replies), /iterated only once/);
 });

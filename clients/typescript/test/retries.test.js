@@ -110,7 +110,7 @@ test("a failed write of an array gives back each record that is not stored", asy
 
   const error = await failureOf(api.topic.writeAll(records));
 
-  assert.match(error.message, /5000 stored, 11000 refused, 0 unknown.\) Remove/);
+  assert.match(error.message, /5000 stored, 11000 refused, 0 unknown.\) Fix the cause/);
   assert.equal(await api.topic.writeAll(error.records.values()), 11_000);
   assert.deepEqual(
     api.values().slice(10_000),

@@ -14,7 +14,7 @@ test("each time has its shared meaning", (t) => {
 
 test("an unclear time is refused", () => {
   for (const text of [...cases.refused_times, ...Object.keys(cases.times_of_the_cli)]) {
-    assert.throws(() => timeMs(text), /not a clear time/, text);
+    assert.throws(() => timeMs(text), /not an unambiguous time/, text);
   }
 });
 
@@ -30,7 +30,7 @@ test("Temporal's types are times if they name an instant", () => {
   assert.equal(timeMs(time), Date.parse("2026-05-20T14:00:00.001Z"));
   assert.equal(timeMs(time.toInstant()), timeMs(time));
   assert.equal(timeMs(Temporal.Instant.fromEpochMilliseconds(5)), 5);
-  assert.throws(() => timeMs(time.toPlainDateTime()), /not a clear time/);
+  assert.throws(() => timeMs(time.toPlainDateTime()), /not an unambiguous time/);
 });
 
 test("each duration has its shared meaning, in the client and in the web UI", () => {

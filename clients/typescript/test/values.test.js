@@ -164,9 +164,9 @@ test("what is no time or limit is refused", async (t) => {
     await assert.rejects(topic.write(value), /invalid Date/);
   }
   for (const time of [new Date("no"), null, true, [], 5n]) {
-    await assert.rejects(topic.offsetsAt(time), /not a clear time/);
+    await assert.rejects(topic.offsetsAt(time), /not an unambiguous time/);
   }
-  assert.throws(() => topic.read({ limit: -1 }), /leave it out/);
+  assert.throws(() => topic.read({ limit: -1 }), /omit it/);
 });
 
 test("read takes each key that write takes", async (t) => {

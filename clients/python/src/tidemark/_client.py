@@ -38,12 +38,14 @@ _DEFAULT_PARTITIONS = type("Default", (int,), {})(1)
 
 
 class Tidemark:
-    """A connection to a server or an API Gateway. Thread-safe. Make one, and keep it.
+    """A connection to a server or an API Gateway. Thread-safe. Create one, and reuse it.
 
-    Without an argument, it takes TIDEMARK_URL, TIDEMARK_TOKEN, TIDEMARK_USER, TIDEMARK_PASSWORD and TIDEMARK_CA.
-    It signs requests to an API Gateway with the usual AWS credentials, or with botocore's `credentials`. A custom
-    domain needs `sign`. A token, a password and credentials can be functions, which are called for each request.
-    `timeout_ms` ends a request with all its retries.
+    Arguments default to TIDEMARK_URL, TIDEMARK_TOKEN, TIDEMARK_USER, TIDEMARK_PASSWORD and TIDEMARK_CA. Requests to an
+    API Gateway are signed with the default AWS credentials, or with botocore's `credentials`. For a custom domain, set
+    `sign`.
+
+    A token, a password and credentials can be functions, which are called for each request. `timeout_ms` limits a
+    request, including all its retries.
     """
 
     def __init__(
@@ -67,15 +69,19 @@ class Tidemark:
     def topic(
         self, name: str, *, form: Form = "auto", subject: str | None = None, key_subject: str | None = None
     ) -> Topic:
-        """Returns a topic, without a request.
+        """Returns a topic, without sending a request.
 
-        `form` fixes the type of all values that are written and read. With a subject, the server encodes each value
-        or key with its latest schema.
+        `form` sets the type of all values that are written and read. With a subject, the server encodes each value or
+        key with the subject's latest schema.
         """
         return Topic(self._http, name, Encoder(checked_form(form), subject, key_subject))
 
     def request(self, method: str, path: str, body: Any = None, *, root: bool = False) -> Any:
-        """Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not."""
+        """Calls any route of the HTTP API, and returns its JSON response.
+
+        The path is relative to the cluster. With `root`, which the schema registry needs, it is relative to the API's
+        root.
+        """
         if not path.startswith("/"):
             raise ValueError("The path must begin with a slash, such as /topics.")
         # The signature must cover the path as it is sent.
@@ -98,9 +104,10 @@ class Topic:
         retention: str | timedelta | None = None,
         configs: Mapping[str, str] | None = None,
     ) -> None:
-        """Creates the topic, unless it exists. `retention` is a time such as "30d", or "forever".
+        """Creates the topic, unless it exists. `retention` is a duration such as "30d", or "forever".
 
-        It changes no topic that exists. It raises an error if that keeps less than is asked for, and warns of other differences.
+        An existing topic is never changed. If it retains less data than requested, this raises an error. Other
+        differences cause a warning.
         """
         settings = {**(configs or {}), **({} if retention is None else {"retention.ms": _retention_ms(retention)})}
         entries = [{"name": name, "value": str(value)} for name, value in settings.items()]
@@ -127,15 +134,18 @@ class Topic:
         idempotency_key: str | UUID | int = True,
         unless_changed: UnlessChanged = _NO_CONDITION,
     ) -> Position:
-        """Stores one record, or raises a `WriteError`. Bytes and text stay as they are, None is a tombstone, and all
-        else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
+        """Stores one record, or raises a `WriteError`.
 
-        With your own `idempotency_key`, the same call stores nothing for 24 hours, also in another process.
-        Its result then has `repeated`.
-        False sends no key, which is cheaper, but leaves the outcome unknown if a reply is lost.
+        Bytes and strings are stored as they are, None is a tombstone, and everything else is stored as JSON. You can
+        also pass a `NewRecord`, or a record from a read, which is copied.
 
-        `unless_changed` takes a read of this topic, or the last offset that you have seen. The write then
-        raises a `Conflict` if its key has a later record; without a key, if its partition has one.
+        With your own `idempotency_key`, repeating the call within 24 hours stores nothing, even from another process,
+        and the result has `repeated`. False sends no key, which is cheaper, but leaves the outcome unknown if a
+        response is lost.
+
+        `unless_changed` accepts a read of this topic, or the last offset that you have seen. The write then raises a
+        `Conflict` if there is a later record with its key. For a write without a key, any later record in its partition
+        is a conflict.
         """
         writer, _ = self._write(
             [NewRecord(value, key, headers, time, partition)], idempotency_key, None, unless_changed
@@ -150,10 +160,11 @@ class Topic:
         batch_bytes: int | None = None,
         unless_changed: UnlessChanged = _NO_CONDITION,
     ) -> int:
-        """Stores any number of values or records, and returns how many. Stops at the first that fails.
+        """Stores any number of values or records, and returns their count. Stops at the first failure.
 
-        `batch_bytes` fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB.
-        With `unless_changed`, it stores all records or none: at most 1,000, in one partition.
+        `batch_bytes` sets the size of the requests. Set it if you use your own idempotency key and the topic's size
+        limit is below 1 MiB. With `unless_changed`, the write is atomic, and is limited to 1,000 records in one
+        partition.
         """
         require_many(records)
         return self._write(records, idempotency_key, batch_bytes, unless_changed)[1]
@@ -161,7 +172,9 @@ class Topic:
     def producer(self, *, linger_ms: int = 20, idempotency_key: bool = True) -> Producer:
         """Returns a producer, whose records wait up to `linger_ms` for others. Close it, or use it in `with`."""
         if not isinstance(idempotency_key, bool):
-            raise TypeError("A producer takes no key of yours, because its requests differ from run to run.")
+            raise TypeError(
+                "A producer does not accept an idempotency key, because its requests differ from run to run."
+            )
         return Producer(Writer(self._http, self._path, idempotency_key), self._encoder, linger_ms)
 
     def read(
@@ -187,22 +200,30 @@ class Topic:
         on_lost: OnLost | None = None,
         split: str = _ALL,
     ) -> Records:
-        """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
+        """Yields each record from `start` (inclusive) to `end` (exclusive) once, and fetches pages as needed.
 
-        A `start` or `end` that is None is an open end.
-        `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
-        `where` has conditions as the command takes them, such as "city=Oslo and sum>100".
-        `regex` works like `search`, in the syntax of RE2. `exclude` leaves out what `search` would find.
-        `parse` gives the formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms".
-        `fields` names what each record has in its `fields`, such as ["level", "lambda.request_id"], or "*" for all.
-        `decimal_mark` says how conditions read texts: "point" for 1,200.5, or "comma" for 1.200,5.
-        Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
-        With the `cursor` of an earlier read, it goes on from there to the present end. Select what that read did, or nothing.
-        If both reads are `newest_first`, it goes on with the older records.
-        With a text of `splits` as `split`, it reads that part, and takes only `limit` and `on_lost` beside it.
+        If `start` or `end` is None, the range is open on that side. `newest_first` reads each partition backward in
+        write order, and does not sort by timestamp.
+
+        `exact_key` matches only the bytes that `write` stores for that key, while `key` also matches other encodings.
+        `where` has conditions in the syntax of the CLI, such as "city=Oslo and sum>100". `regex` works like `search`,
+        in the syntax of RE2. `exclude` omits the records that `search` would find.
+
+        `parse` lists the formats of values that are not JSON, such as "json" or "<_> job <name> took <ms> ms". `fields`
+        selects what each record has in its `fields`, such as ["level", "lambda.request_id"], or "*" for all.
+        `decimal_mark` is the decimal separator of numbers in strings: "point" for 1,200.5, or "comma" for 1.200,5.
+
+        If retention deletes records before the read reaches them, it raises `RecordsLost`, or calls `on_lost` and
+        continues.
+
+        With the `cursor` of an earlier read, it resumes there and reads to the current end. Pass the same selection as
+        in that read, or none. If both reads are `newest_first`, it continues with the older records.
+
+        With a string from `splits` as `split`, it reads only that split, and accepts no other option than `limit` and
+        `on_lost`.
         """
         if limit is not None and limit < 0:
-            raise ValueError("limit must be 0 or more. For all records, leave it out.")
+            raise ValueError("limit must be 0 or more. For all records, omit it.")
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
         query |= _text_options(regex, exclude, parse, fields)
@@ -213,7 +234,8 @@ class Topic:
             return Records(pages, parse_split(self.name, split), self._encoder.form, on_lost, False, limit)
         if cursor and "to" in query and not newest_first:
             raise ValueError(
-                "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first."
+                "A read with a cursor cannot have an end, unless it is newest first."
+                " To page through a range, read it newest first."
             )
         first = Cursor(self.name, query, None, {}, True)
         if cursor:
@@ -239,7 +261,7 @@ class Topic:
         newest_first: bool = False,
         read_committed: bool = True,
     ) -> Splits:
-        """Cuts what `read` would give now into parts. Each is a text for `read(split=…)`, in any thread or process."""
+        """Divides a read into splits. Each is a string for `read(split=…)`, which any thread or process can use."""
         keys = self._keys(key, exact_key)
         query = _query(start, search, keys, where, filters, decimal_mark, partition, read_committed)
         query |= _text_options(regex, exclude, parse, fields)
@@ -273,14 +295,17 @@ class Topic:
         read_committed: bool = True,
         on_lost: OnLost | None = None,
     ) -> Stats:
-        """Aggregates what `read` would give, in one group for each time bucket and each value of the fields `group_by`.
+        """Aggregates the records that `read` would return, grouped by time bucket and by the fields in `group_by`.
 
-        `by` is "minute", "hour", "day", "week", "month", "year", or a duration below a day, such as "10s" or "5m".
-        `numbers` names the fields to add up, and `last` those to take from the record with the greatest timestamp.
-        `percentiles`, such as `{"ms": [50, 99.9]}`, are exact, unless `digits` rounds them to so many significant digits.
-        `distinct` names the fields whose different values are counted.
-        `zone` applies to `by`, and to a `start` or `end` that names none. Without it, units and dates are in UTC.
-        A large range runs in as many threads as the API allows, or in `max_parallel`. More than `max_groups` are an error.
+        `by` is "minute", "hour", "day", "week", "month", "year", or a duration of less than a day, such as "10s" or
+        "5m". `zone` is the time zone for `by`, and for a `start` or `end` without one. The default is UTC.
+
+        `numbers` names the fields to aggregate, and `last` the fields to take from the record with the greatest
+        timestamp. `percentiles`, such as `{"ms": [50, 99.9]}`, are exact, unless `digits` rounds them to that many
+        significant digits. `distinct` names the fields whose distinct values are counted.
+
+        A large range is read with as many threads as the API allows, up to `max_parallel`. A result with more than
+        `max_groups` groups is an error.
         """
         keys = self._keys(key, exact_key)
         local = local_range(start, end) if zone else {}
@@ -321,12 +346,13 @@ class Topic:
         max_wait_ms: int = 0,
         keep_trying: bool = False,
     ) -> Records:
-        """Works like `read`, and goes on with new records. With `start="latest"`, it yields only those that
-        are appended after this call.
+        """Works like `read`, and then waits for new records.
 
-        A record's `cursor` goes on after that record. Select what the first call did, or nothing.
-        With `max_wait_ms`, each request waits for records: that is free on a server, but not on Lambda.
-        With `keep_trying`, an outage of any length only gives warnings.
+        With `start="latest"`, it yields only the records that are appended after this call. With a record's `cursor`,
+        it resumes after that record. Pass the same selection as in the first call, or none.
+
+        `max_wait_ms` enables long polling, which is free on a server, but billed on Lambda. With `keep_trying`, an
+        outage of any length only causes warnings.
         """
         keys = self._keys(key, exact_key)
         token = "latest" if start == "latest" else None
@@ -361,7 +387,7 @@ class Topic:
         return {each: None if offsets[each] < 0 else offsets[each] for each in partitions}
 
     def queue(self, group: str) -> Queue:
-        """Returns the queue of a group on this topic, without a request."""
+        """Returns the queue of a group on this topic, without sending a request."""
         return Queue(self._http, self.name, group, self._encoder.form)
 
     def _write(
@@ -378,7 +404,7 @@ class Topic:
         if not _is_given(exact_key=exact_key):
             return {"key": _key_text(key)} if has_key else {}
         if has_key or self._encoder.key_subject is not None:
-            raise ValueError("exact_key goes neither with key, nor with a key that has a schema.")
+            raise ValueError("exact_key cannot be combined with key, or used for keys that have a schema.")
         return {"exact_key": to_base64(exact_key)}
 
     def _is_visible(self) -> bool:
@@ -393,7 +419,7 @@ def _retention_ms(retention: str | timedelta) -> int:
         return retention // timedelta(milliseconds=1)
     ms = -1 if str(retention).lower() == "forever" else duration_ms(str(retention))
     if ms is None:
-        raise ValueError(f"{retention!r} is not a retention. Give a time such as '30d', or 'forever'.")
+        raise ValueError(f"{retention!r} is not a valid retention. Pass a duration such as '30d', or 'forever'.")
     return ms
 
 
@@ -407,7 +433,7 @@ def _key_text(key: Any) -> str:
 def _is_given(**option: Any) -> bool:
     ((name, value),) = option.items()
     if value is None:
-        raise ValueError(f"{name} is None. To read without it, leave it out.")
+        raise ValueError(f"{name} is None. To read without it, omit it.")
     return value is not _ALL
 
 
@@ -422,10 +448,10 @@ def _fixed(query: dict[str, Any], start: Time | None, end: Time | None) -> dict[
 
 def _refuse_beside_a_split(query: dict[str, Any], cursor: str | bytes | None) -> None:
     if cursor:
-        raise ValueError("A split goes with no cursor. Leave out one of them.")
+        raise ValueError("A split cannot be combined with a cursor. Omit one of them.")
     given = [OPTIONS.get(name, name) for name, value in query.items() if (name, value) != _COMMITTED]
     if given:
-        raise ValueError(f"A split has its own selection. Give {', '.join(given)} to splits, and not to read.")
+        raise ValueError(f"A split already selects its records. Pass {', '.join(given)} to splits, and not to read.")
 
 
 def _text_options(
@@ -457,11 +483,11 @@ def _query(
     read_committed: bool,
 ) -> dict[str, Any]:
     if _is_given(filters=filters) and not filters:
-        raise ValueError("filters has no list of patterns. To read without it, leave it out.")
+        raise ValueError("filters has no list of patterns. To read without it, omit it.")
     if _is_given(where=where) and not str(where).strip():
-        raise ValueError("where has no condition. To read without it, leave it out.")
+        raise ValueError("where has no condition. To read without it, omit it.")
     if search == "":
-        raise ValueError("search is empty. To read without it, leave it out.")
+        raise ValueError("search is empty. To read without it, omit it.")
     _is_given(read_committed=read_committed)
     query = {
         "from": None if start is None else for_api(start),

@@ -20,7 +20,8 @@ class Target(NamedTuple):
         named = (self.partitions | {wanted}) - {None}
         if len(named) > 1:
             raise ValueError(
-                "A condition covers one partition, and the write goes to another. Leave out its partition."
+                "A condition covers one partition, but the write goes to another one."
+                " Omit the partition from the write."
             )
         return next(iter(named), None)
 
@@ -39,7 +40,7 @@ class LastSeen(NamedTuple):
     def condition(self, target: Target) -> Condition:
         partition, lacks_key = target.partition(None), None in target.keys
         if lacks_key and partition is None:
-            raise ValueError("With an offset in unless_changed, give a key or a partition.")
+            raise ValueError("With an offset in unless_changed, specify a key or a partition.")
         return Condition({"scope": "partition" if lacks_key else "key", "end_offset": self.offset + 1}, partition)
 
 
@@ -68,8 +69,12 @@ class Witness:
         has_key = self._has_key
         partitions = self._partitions if has_key else {each["partition_id"] for each in self._ends["end_offsets"]}
         if len(partitions) > 1:
-            cure = "All writers of a key must choose the same" if has_key else "Give it a key or a partition"
-            raise ValueError(f"The read in unless_changed has several partitions, and a condition covers one. {cure}.")
+            advice = (
+                "All writers of a key must choose the same partition" if has_key else "Specify a key or a partition"
+            )
+            raise ValueError(
+                f"The read in unless_changed has several partitions, and a condition covers one. {advice}."
+            )
         partition = target.partition(next(iter(partitions), None))
         ends = [each for each in self._ends["end_offsets"] if partition in (None, each["partition_id"])]
         return Condition({"scope": "key" if has_key else "partition", **self._ends, "end_offsets": ends}, partition)
@@ -77,26 +82,27 @@ class Witness:
     def _flaw(self, target: Target) -> str | None:
         query = self._start.query
         if self._start.topic != target.topic:
-            return f"is of {self._start.topic}, not of {target.topic}"
+            return f"is for the topic {self._start.topic}, not {target.topic}"
         if self._is_split:
-            return "is of a split, so it has seen only a part"
+            return "covers only a split, so it has not seen all records"
         selects_a_part = query.keys() & {"to", "search", "regex", "exclude", "where", "filters"}
         if selects_a_part or query["isolation_level"] != "read_committed":
-            return "must be committed, and have no end, search or filters"
+            return "must read committed records, and have no end, search or filters"
         if self._start.is_backward and not self._start.caught_up:
-            return "goes back from a cursor, so it has not seen the newest records. Give the first read"
+            return "goes backward from a cursor, so it has not seen the newest records. Pass the first read"
         if self.has_lost:
             return "has lost records"
         if not (self.has_ended or (self._start.is_backward and self.has_given_a_record)):
-            return "has not reached its end. Only one that is newest first may stop after a record"
+            return "has not reached its end. Only a newest-first read may stop after a record"
         if not self._has_key:
             return None
         key, *others = target.keys
         if others or key is None or not _asks_for(query, key):
-            return "is of one key, which each record of the write must have. That key cannot have a schema"
+            return "selects one key, so each record of the write must have that key, and the key cannot have a schema"
         if any((a2b_base64(data) if kind == "BINARY" else data.encode()) != key for kind, data in self._keys):
             return (
-                "has found the key with other bytes, such as quotes or a schema. A condition would miss those records"
+                "has found the key in a different encoding, such as with quotes or a schema."
+                " A condition would miss those records"
             )
         return None
 

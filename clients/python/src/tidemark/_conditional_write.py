@@ -29,11 +29,11 @@ UnlessChanged = Records | int
 
 
 class Conflict(WriteError):
-    """Another record came first, so nothing is stored. Read again, and decide again."""
+    """Nothing was stored, because a conflicting record was written first. Read again before you retry."""
 
     partition: int
     offset: int
-    """The place of that record."""
+    """The position of the conflicting record."""
 
 
 class ConditionalWriter(Writer):
@@ -51,7 +51,7 @@ class ConditionalWriter(Writer):
                 batch.append(encoder.entry(number, record))
             except (TypeError, ValueError) as problem:
                 self.refuse(number, record, problem)
-                self.give_up(batch, "a record of its request")
+                self.give_up(batch, "another record in its request")
                 self.raise_failure(self.give_up_rest(records, rest, encoder, number + 1))
         if len(batch) > _MAX_RECORDS:
             raise ValueError(f"A write with unless_changed is one request, so it takes at most {_MAX_RECORDS} records.")
@@ -76,7 +76,7 @@ class ConditionalWriter(Writer):
             conflict.partition, conflict.offset = cause._fields["partition_id"], cause._fields["offset"]
             return conflict
         if self._unknown:
-            advice = f" Do not decide again, but repeat this call with the idempotency key {self._own_key}."
+            advice = f" Do not read and decide again. Repeat this call with the idempotency key {self._own_key}."
             return WriteError(cause, taken, {}, self._unknown, self._failed, advice)
         return super()._failure(cause, taken)
 
@@ -119,8 +119,9 @@ def _basis(given: UnlessChanged) -> Witness | LastSeen:
     # A version that is missing must not turn into a write without a condition.
     if not isinstance(given, int) or isinstance(given, bool) or given < -1:
         raise ValueError(
-            "unless_changed takes what read has returned, or the last offset that you have seen; -1 if you"
-            f" have seen none. It takes no {given if given is None or isinstance(given, int) else type(given).__name__}."
+            "unless_changed accepts the result of read, or the last offset that you have seen, or -1 if you"
+            " have seen none. It does not accept"
+            f" {given if given is None or isinstance(given, int) else type(given).__name__}."
         )
     return LastSeen(given)
 

@@ -75,14 +75,14 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
         caught_up, topic_id = saved.get("caught_up", False), saved.get("topic_id")
         cursor = Cursor(saved["topic"], dict(saved["query"]), saved["token"], seen, caught_up, topic_id)
     except (ValueError, LookupError, TypeError, AttributeError):
-        raise TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.") from None
+        raise TidemarkError("The cursor is not valid. Pass it exactly as it was returned.") from None
     if cursor.topic != topic:
         raise TidemarkError(f"The cursor is for the topic {cursor.topic}, not for {topic}.")
     if cursor.is_backward != ("order" in asked):
         raise ValueError(
-            "The cursor goes backwards. Give it only to a read that is newest first."
+            "The cursor goes backward, so it requires a newest-first read."
             if cursor.is_backward
-            else "The cursor goes forwards, so its read is not newest first. Leave out one of them."
+            else "The cursor goes forward, so it cannot be used in a newest-first read."
         )
     plain = json.loads(to_json(asked))
     changed = {name: plain.pop(name) for name in _CHANGEABLE if name in plain}
@@ -91,7 +91,8 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
     names = {*plain, *(search if plain.keys() - OPTIONS.keys() else ())}
     if others := sorted(OPTIONS.get(name, name) for name in names if plain.get(name) != cursor.query.get(name)):
         raise TidemarkError(
-            f"The cursor is of a read that differs in: {', '.join(others)}. Select what that read did, or give no cursor."
+            f"The cursor belongs to a read that differs in: {', '.join(others)}."
+            " Use the same options as that read, or omit the cursor."
         )
     return cursor._replace(query=cursor.query | changed)
 
@@ -99,7 +100,7 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
 def _with_ends(start: Cursor, page: dict[str, Any]) -> Cursor:
     """Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records."""
     if start.topic_id and start.topic_id != page.get("topic_id", start.topic_id):
-        raise TidemarkError("The topic was deleted and created again. Leave out the cursor to start again.")
+        raise TidemarkError("The topic was deleted and created again. Omit the cursor to start again.")
     if not start.caught_up:
         return start
     ends = {each["partition_id"]: each["offset"] for each in page.get("end_offsets", ())}
@@ -112,8 +113,8 @@ def _checked(start: Cursor, page: dict[str, Any]) -> Cursor:
     for partition, offset in start.seen.items():
         if ends and offset >= ends.get(partition, 0):
             raise TidemarkError(
-                f"The cursor is above the end of partition {partition}. The log was probably restored from a backup."
-                " Leave out the cursor, and start again at a time before the backup."
+                f"The cursor is beyond the end of partition {partition}. The log was probably restored from a backup."
+                " Omit the cursor, and start again at a time before the backup."
             )
     return start
 

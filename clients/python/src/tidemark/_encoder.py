@@ -101,7 +101,7 @@ def _payload(name: bytes, data: object, form: Form, subject: str | None) -> tupl
     if data is None:
         return name + b"null", 0
     if isinstance(data, (list, tuple)) and any(isinstance(each, (NewRecord, TopicRecord)) for each in data):
-        raise TypeError("A value cannot have records in it. For many records, call write_all with a list of them.")
+        raise TypeError("A value cannot contain records. For many records, call write_all with a list of them.")
     if subject is not None:
         encoded = to_json({"subject": subject, "data": data}).encode()
         return name + encoded, len(encoded)
@@ -117,6 +117,7 @@ def require_many(records: Any) -> None:
         raise TypeError("write_all takes many records, such as a list or dict.values(). For one, call write.")
     if hasattr(records, "columns") and hasattr(records, "shape"):
         raise TypeError(
-            'A table would give its columns. Give its rows: to_dict("records") in pandas, to_dicts() in Polars, or'
+            "Iterating over a table yields its columns."
+            ' Pass its rows: to_dict("records") in pandas, to_dicts() in Polars, or'
             " to_pylist() in Arrow."
         )

@@ -32,7 +32,7 @@ class RecordsLost(TidemarkError):
     def __init__(self, topic: str, partition: int, from_offset: int, to_offset: int, reason: str) -> None:
         super().__init__(
             f"The offsets {from_offset} to {to_offset - 1} of partition {partition} of {topic} {reason}."
-            " To go on without them, pass on_lost."
+            " To continue without them, pass on_lost."
         )
         self.partition = partition
         self.from_offset = from_offset

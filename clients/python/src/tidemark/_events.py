@@ -16,10 +16,11 @@ from ._results import pause_in, raise_for_error
 def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = False) -> Callable[..., dict[str, Any]]:
     """Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
 
-    For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
-    With `dead_letters`, `Reject` makes the record a dead letter at once.
-    A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
-    Any other `statusCode` of 400 or more is a failure.
+    For a subscription, it stops at the first failure to preserve the order. For a queue, it continues. With
+    `dead_letters`, raising `Reject` immediately makes the record a dead letter.
+
+    A result with the `statusCode` 429 or 503 and a Retry-After header stops the batch, and pauses the invocations. Any
+    other `statusCode` of 400 or more is a failure.
     """
     checked(handler)
     checked_form(form)

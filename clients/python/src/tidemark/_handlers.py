@@ -14,7 +14,7 @@ EXITS = (SystemExit, KeyboardInterrupt)
 
 # The API's limit.
 _MAX_REASON = 1000
-_NOT_RUN = "The handler must not be async or have a yield, because calling it would not run it."
+_NOT_RUN = "The handler must not be async or a generator, because calling it would not run it."
 
 
 def checked(handler: Handler) -> Handler:

@@ -30,7 +30,7 @@ _MAX_ANSWER_BYTES = 64 << 20
 # A write on condition has met an open transaction, or a busy partition.
 _NOTHING_STORED = (50301, 50302)
 _MAX_CLOCK_SKEW_S = 300
-_CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it."
+_CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Correct the system time."
 
 
 def segment(name: str) -> str:
@@ -119,7 +119,7 @@ class Http:
             raise self.strange_answer() from None
 
     def strange_answer(self) -> TidemarkError:
-        error = TidemarkError(f"{self._root} does not answer like Tidemark's HTTP API. Check the URL.")
+        error = TidemarkError(f"{self._root} does not respond like Tidemark's HTTP API. Check the URL.")
         error._may_have_applied = True
         return error
 
@@ -182,7 +182,7 @@ class Http:
                 self._cluster = "/v3/clusters/" + segment(clusters["data"][0]["cluster_id"])
             except TidemarkError as error:
                 # This is a new error, because the caller's own request was not sent.
-                advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID."
+                advice = " If you are not allowed to list clusters, end the URL with /v3/clusters/CLUSTER_ID."
                 cause = self.strange_answer() if error.status == 404 else error
                 is_denied = error.status == 403 and _CLOCK_ADVICE not in str(error)
                 unsent = TidemarkError(f"{cause}{advice if is_denied else ''}", error.status)
@@ -254,24 +254,26 @@ class Http:
             return error
         if isinstance(problem, exceptions.SSLError) and not self._has_answered:
             return TidemarkError(
-                f"No secure connection to {self._root} is possible: {problem}. Check that it has TLS, and give the"
-                " certificate of its authority in TIDEMARK_CA."
+                f"Cannot establish a TLS connection to {self._root}: {problem}. Check that the server uses TLS, and"
+                " set TIDEMARK_CA to the certificate of its certificate authority."
             )
         if (
             isinstance(problem, exceptions.ProxyError)
             and "Tunnel connection failed" in str(problem)
             or isinstance(getattr(problem, "original_error", None), exceptions.ConnectTimeoutError)
         ):
-            error = TidemarkError(f"The proxy gives no connection to {self._root}. Check HTTPS_PROXY and NO_PROXY.")
+            error = TidemarkError(f"The proxy cannot connect to {self._root}. Check HTTPS_PROXY and NO_PROXY.")
         elif isinstance(problem, (exceptions.ConnectTimeoutError, exceptions.LocationValueError)):
             error = TidemarkError(
-                f'No server answers at {self._root}. Start one with "tidemark local", or correct TIDEMARK_URL.'
+                f'No server responds at {self._root}. Start one with "tidemark local", or correct TIDEMARK_URL.'
             )
         elif self._has_answered:
-            error = TidemarkError(f"The connection to {self._root} broke, or had no answer in time.")
+            error = TidemarkError(f"The connection to {self._root} was lost, or the request timed out.")
             error._may_have_applied = True
         elif isinstance(problem, exceptions.ReadTimeoutError):
-            error = TidemarkError(f"{self._root} gave no answer within the timeout. It may be starting or overloaded.")
+            error = TidemarkError(
+                f"{self._root} sent no response within the timeout. It may be starting or overloaded."
+            )
             error._may_have_applied = True
         else:
             error = self.strange_answer()
@@ -297,15 +299,15 @@ class Http:
             names_clock = re.match("Signature (expired|not yet current)", reason)
             is_clock = names_clock or (status == 403 and _blames_clock(date, login))
             advice = _CLOCK_ADVICE if is_clock else self._login.advice
-            message = f"{self._root} has refused {call} with status {status} ({reason}). {advice}"
+            message = f"{self._root} rejected {call} with status {status} ({reason}). {advice}"
         elif status == 407:
-            message = "The proxy has refused the login. Check the user and the password in HTTP_PROXY."
+            message = "The proxy rejected the credentials. Check the user and the password in HTTP_PROXY."
         elif status // 100 == 3:
-            message = f"{self._root} redirects, and the client follows no redirect. Give the final URL."
+            message = f"{self._root} returned a redirect, which the client does not follow. Use the final URL."
         elif not is_own and status in (404, 405):
             message = f"{self._root} does not have Tidemark's route {call}. Check the URL."
         elif not is_own:
-            message = f"{self._root} has answered {call} with status {status} ({reason})."
+            message = f"{self._root} responded to {call} with status {status} ({reason})."
         error = TidemarkError(message, status, fields.get("kafka_error"))
         error._fields = fields if is_own else {}
         error._answer = answer if may_be_reports else b""

@@ -11,7 +11,9 @@ from typing import Any
 
 # Stands before the digits of a Decimal while that is a string. No user's text has it.
 _MARK = os.urandom(16).hex()
-_NO_NUMBER = "JSON has no NaN, NaT or infinity. Give None; in pandas, df.astype(object).where(df.notna(), None) does."
+_NO_NUMBER = (
+    "JSON cannot represent NaN, NaT or infinity. Pass None; in pandas, df.astype(object).where(df.notna(), None) does."
+)
 
 
 def to_json(data: Any) -> str:

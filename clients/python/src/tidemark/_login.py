@@ -59,7 +59,9 @@ def choose(
     gateway = re.fullmatch(_GATEWAY, parts.hostname or "")
     sign = sign or credentials is not None
     if user and (sign or gateway):
-        raise TidemarkError("An API Gateway has no users. Leave out the user, or give the URL of a server.")
+        raise TidemarkError(
+            "API Gateway does not support a user and a password. Omit the user, or use the URL of a server."
+        )
     if not (token or gateway):
         user = user or variable("TIDEMARK_USER")
     token = token or variable("TIDEMARK_TOKEN")
@@ -68,7 +70,7 @@ def choose(
     if not user:
         return _token(token) if token else _NOBODY
     if parts.scheme != "https" and not re.fullmatch(_THIS_MACHINE, parts.hostname or ""):
-        raise TidemarkError(f"Others could read a password on its way to {url}. Begin the URL with https://.")
+        raise TidemarkError(f"The password would be sent unencrypted to {url}. Use a URL that starts with https://.")
     # Editors add a byte order mark and line ends to the file that fills the variable.
     saved = os.environ.get("TIDEMARK_PASSWORD", "").removeprefix("\ufeff").rstrip("\r\n")
     return _password(user, password or saved)
@@ -76,8 +78,8 @@ def choose(
 
 _NOBODY = Login(
     lambda *_: {},
-    "It needs a login. Set TIDEMARK_USER and TIDEMARK_PASSWORD, or TIDEMARK_TOKEN. For an API Gateway with a custom"
-    " domain, pass sign=True.",
+    "Authentication is required. Set TIDEMARK_USER and TIDEMARK_PASSWORD, or TIDEMARK_TOKEN."
+    " For an API Gateway with a custom domain, pass sign=True.",
 )
 
 
@@ -85,7 +87,7 @@ def _token(token: Secret) -> Login:
     def headers(*_: object) -> dict[str, str]:
         text = token() if callable(token) else token
         if not re.fullmatch(r"[!-~]+", text):
-            raise TidemarkError('Give only the token, without "Bearer" and without spaces.')
+            raise TidemarkError('Pass only the token, without "Bearer" and without spaces.')
         return {"Authorization": f"Bearer {text}"}
 
     return Login(headers, "The token has expired, is not valid, or lacks the scope for this call.", callable(token))
@@ -93,7 +95,7 @@ def _token(token: Secret) -> Login:
 
 def _password(user: str, password: Secret) -> Login:
     if ":" in user or not password:
-        raise TidemarkError("Give the name alone in TIDEMARK_USER, and the password in TIDEMARK_PASSWORD.")
+        raise TidemarkError("Set TIDEMARK_USER to the user name only, and TIDEMARK_PASSWORD to the password.")
 
     def headers(*_: object) -> dict[str, str]:
         pair = f"{user}:{password() if callable(password) else password}"
@@ -109,12 +111,14 @@ def _signature(region: str | None, credentials: Any) -> Login:
         from botocore.awsrequest import AWSRequest
         from botocore.session import Session
     except ImportError:
-        raise TidemarkError("A signature for AWS needs the package botocore. Install it.") from None
+        raise TidemarkError(
+            "Signing requests requires the package botocore. Install it, or the extra tidemark[aws]."
+        ) from None
 
     session = Session()
     region = region or variable("AWS_REGION") or session.get_config_variable("region")
     if not region:
-        raise TidemarkError("A signature needs the region of the API. Set AWS_REGION.")
+        raise TidemarkError("Signing requests requires the region of the API. Set AWS_REGION.")
     source = credentials or session.get_credentials()
     if source is None:
         raise TidemarkError("No AWS credentials were found. Set AWS_PROFILE, or log in with the AWS CLI.")
@@ -129,5 +133,6 @@ def _signature(region: str | None, credentials: Any) -> Login:
 
     return Login(
         headers,
-        "Your AWS identity needs the IAM right execute-api:Invoke for this call, and credentials that have not expired.",
+        "Your AWS identity needs the IAM permission execute-api:Invoke for this call, and credentials that have not"
+        " expired.",
     )

@@ -95,7 +95,7 @@ class RowMerge:
         return names
 
     def _check_limits(self) -> None:
-        smaller = "Ask for a larger unit of time, fewer fields or fewer records, or raise max_groups."
+        smaller = "Ask for larger time buckets, fewer fields or fewer records, or raise max_groups."
         if len(self._groups) > self._max_groups:
             raise TidemarkError(f"There are more than {self._max_groups} groups. {smaller}")
         if self._entries > (limit := _ENTRIES_PER_GROUP * self._max_groups):

@@ -53,7 +53,7 @@ class Pages:
                     break
                 if not (self._keeps_trying and is_outage(error)):
                     raise
-                warn(f"The follower goes on after this error: {error}")
+                warn(f"The follower continues after this error: {error}")
                 self.cancellation.sleep(OUTAGE_PAUSE_S)
         return None
 

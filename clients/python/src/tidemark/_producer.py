@@ -50,9 +50,10 @@ class Producer:
         time: Time | None = None,
         partition: int | None = None,
     ) -> None:
-        """Adds a record to the buffer, and blocks while that is full. It is stored when `flush` or `close` returns."""
+        """Buffers a record, and blocks while the buffer is full."
+        " The record is stored once `flush` or `close` returns."""
         if os.getpid() != self._process:
-            raise TidemarkError("A producer cannot be used after a fork. Make one in each process.")
+            raise TidemarkError("A producer cannot be used after a fork. Create one in each process.")
         given = self._encoder.record(NewRecord(value, key, headers, time, partition))
         _, record, line, size, encoder = self._encoder.entry(0, given)
         with self._changed:

@@ -37,19 +37,23 @@ class Queue:
     ) -> None:
         """Calls the handler for each record, in up to `concurrency` threads, until `stop`, Ctrl-C or SIGTERM.
 
-        A handler that returns accepts its record. An exception releases it for another try, and `Reject` gives it up.
-        `sys.exit` releases it too, and is raised here when the other handlers have ended.
-        Creates the queue if it is missing. `lock_ms` is how long the records of a crashed worker stay locked.
-        With `max_wait_ms`, an idle worker waits in its request: that is free on a server, but not on Lambda.
-        A handler that takes longer than `handler_timeout_ms` loses its lock, and the worker goes on without it.
+        If the handler returns, its record is accepted. An exception releases the record for another delivery, and
+        `Reject` rejects it. `sys.exit` also releases it, and is raised here once the other handlers have finished.
+
+        The queue is created if it does not exist. `lock_ms` is how long the records of a crashed worker stay locked.
+        `max_wait_ms` enables long polling, which is free on a server, but billed on Lambda. A handler that takes longer
+        than `handler_timeout_ms` loses its lock, and the worker continues without it.
         """
         handler = self._checking_letters(checked(handler))
         if concurrency < 1:
             raise ValueError("concurrency must be at least 1.")
         if handler_timeout_ms is not None and handler_timeout_ms <= 0:
-            raise ValueError("handler_timeout_ms must be above 0. For no limit, leave it out.")
+            raise ValueError("handler_timeout_ms must be greater than 0. For no limit, omit it.")
         if not self._working.acquire(blocking=False):
-            raise TidemarkError("This queue object is at work already. Raise concurrency, or get another one.")
+            raise TidemarkError(
+                "work is already running on this queue object."
+                " Increase the concurrency, or create another queue object."
+            )
         try:
             source = Source(self._http, self._path, self._topic, self._group, self._form, self._create)
             with stopping_on_signals(self.stop):
@@ -59,7 +63,7 @@ class Queue:
             self._working.release()
 
     def stop(self) -> None:
-        """Lets `work` return when its running handlers have ended, and are acknowledged. Does not wait."""
+        """Makes `work` return once the running handlers have finished and are acknowledged. Does not block."""
         self._bell.is_stopped = True
         self._bell.ring()
 

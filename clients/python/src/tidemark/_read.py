@@ -15,11 +15,13 @@ from ._records import NO_CURSOR, Form, TopicRecord
 OnLost = Callable[[RecordsLost], object]
 
 _PAUSE_MS = 1000
-_SECOND_LOOP = "A read is for one loop, and a second one would miss records. Keep them in a list, or read again."
+_SECOND_LOOP = (
+    "A read can be iterated only once, because a second loop would miss records. Keep them in a list, or read again."
+)
 
 
 class Records(Iterator[TopicRecord]):
-    """The records of `read` or `follow`, for one loop. Other threads may ask for its `cursor`, and `close` it."""
+    """The records of `read` or `follow`, which can be iterated once. Other threads may use `cursor` and `close`."""
 
     def __init__(
         self, pages: Pages, start: Cursor, form: Form, on_lost: OnLost | None, follows: bool, limit: int | None = None
@@ -49,9 +51,10 @@ class Records(Iterator[TopicRecord]):
 
     @property
     def cursor(self) -> str:
-        """A text with which `read` or `follow` goes on after the last record that this has given.
+        """A string with which `read` or `follow` resumes after the last record that was returned.
 
-        It also moves while no record matches. If this read is newest first, only another such read takes it.
+        It also advances while no record matches. The cursor of a newest-first read is only valid for another
+        newest-first read.
         """
         if not self._can_resume:
             raise TidemarkError(NO_CURSOR)
@@ -59,19 +62,20 @@ class Records(Iterator[TopicRecord]):
 
     @property
     def held_back(self) -> dict[int, int]:
-        """For each partition, how many offsets the read leaves out because a transaction is open.
+        """For each partition, how many offsets the read omits because a transaction is open.
 
-        It has only those whose records may have times in the range, and is empty until the loop has begun.
+        It includes only partitions whose omitted records may be in the time range, and is empty until the iteration has
+        started.
         """
         return dict(self._held_back)
 
     @property
     def uncompared(self) -> int:
-        """How many records the read has left out so far, because it could not parse them or compare their value."""
+        """How many records the read has skipped so far, because it could not parse them or compare their value."""
         return self._uncompared
 
     def close(self) -> None:
-        """Ends the loop, and a request that is running."""
+        """Ends the iteration, and cancels any request in progress."""
         self._is_ended = True
         self._pages.cancellation.cancel()
 
@@ -216,11 +220,11 @@ def _check_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
     if example["expected"] == "fields":
         warn_once(
-            f"In {start.topic}, the read leaves out records that might match, but could not be parsed or compared",
-            f": {uncompared['count']} so far, such as {example['value']!r}. Give their format with parse.",
+            f"In {start.topic}, the read skips records that might match, but could not be parsed or compared",
+            f": {uncompared['count']} so far, such as {example['value']!r}. Specify their format with parse.",
         )
         return
     warn_once(
-        f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
+        f"In {start.topic}, the filters {search} skip records whose value could not be compared",
         f": {uncompared['count']} so far, such as {example['value']!r}.",
     )

@@ -26,11 +26,14 @@ _LIKE_JSON = re.compile(r'-?[\d.]+([eE][+-]?\d+)?|true|false|null|["\[{].*["\]}]
 # This header keeps a text that is valid JSON, such as "1.10", from being parsed. Programs do not see it.
 TEXT_HEADER = {"name": "__text", "value": ""}
 
-NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none."
+NO_CURSOR = (
+    "This read has no cursor. Only follow, a read without an end, and a newest-first read have one."
+    " The read of a split never does."
+)
 
 
 class NewRecord(NamedTuple):
-    """A record to write. Without a partition, its key chooses one, as with Kafka's Java client."""
+    """A record to write. Without a partition, the key determines it, as in Kafka's Java client."""
 
     value: Any
     key: Any = None
@@ -47,9 +50,9 @@ class Position(NamedTuple):
 
     @property
     def repeated(self) -> bool:
-        """Whether an earlier request with your idempotency key had stored the record.
+        """Whether an earlier request with your idempotency key had already stored the record.
 
-        That can be a try of this call whose reply was lost.
+        That request can be an earlier attempt of this call whose response was lost.
         """
         return isinstance(self, _RepeatedPosition)
 
@@ -71,7 +74,7 @@ def to_bytes(data: Any, form: Form = "auto") -> bytes:
         return bytes(data)
     if form in ("auto", "json"):
         return (to_bare_text(data) if form == "auto" else to_json(data)).encode()
-    raise TypeError(f"A topic with the form {form!r} takes no {type(data).__name__}.")
+    raise TypeError(f"A topic with the form {form!r} does not accept {type(data).__name__}.")
 
 
 def to_base64(data: Any, form: Form = "auto") -> str | None:
@@ -81,7 +84,7 @@ def to_base64(data: Any, form: Form = "auto") -> str | None:
 def encoded_headers(headers: Headers | None) -> list[Mapping[str, str | None]]:
     pairs = list(headers.items() if isinstance(headers, Mapping) else headers or ())
     if any(isinstance(pair, (str, bytes, Mapping)) for pair in pairs):
-        raise TypeError("Give the headers as a dictionary, or as a list of pairs.")
+        raise TypeError("Pass the headers as a dictionary, or as a list of pairs.")
     return [{"name": name, "value": to_base64(data)} for name, data in pairs]
 
 
@@ -153,7 +156,7 @@ class TopicRecord:
         delivery_count: int | None = None,
         form: Form = "auto",
     ) -> TopicRecord:
-        """Returns the record that a read would give after this write, for the test of a handler."""
+        """Returns the record that a read would return after this write. Use it to test a handler."""
         fields = {
             "partition_id": partition,
             "offset": offset,
@@ -167,7 +170,7 @@ class TopicRecord:
 
     @staticmethod
     def event(*records: Any) -> dict[str, Any]:
-        """Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset."""
+        """Returns a subscription's event, to test a function with. The offset of a plain value is its index."""
         sources: dict[str, list[dict[str, Any]]] = {}
         for offset, given in enumerate(records):
             record = given if isinstance(given, TopicRecord) else TopicRecord.of(given, offset=offset)
@@ -176,7 +179,11 @@ class TopicRecord:
 
     @property
     def value(self) -> Any:
-        """None for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes."""
+        """The value, or None for a tombstone.
+
+        A value with a schema is decoded, and a string that a client wrote stays a string. Any other value is parsed
+        JSON if possible, or else a string, or else bytes.
+        """
         if self._value is None:
             self._value = self._parsed()
             if "decoded_value" in self._fields:
@@ -225,7 +232,7 @@ class TopicRecord:
 
     @property
     def key(self) -> Any:
-        """None without a key. Else the decoded form if it has a schema, or its text, or its bytes."""
+        """The key, or None. A key with a schema is decoded. Any other key is a string if possible, or else bytes."""
         if "data" in self._fields.get("decoded_key", ()):
             return self._fields["decoded_key"]["data"]
         stored = self._stored("key")
@@ -255,11 +262,12 @@ class TopicRecord:
 
     @property
     def fields(self) -> dict[str, Any]:
-        """The fields that the read has named in `fields`, without the missing ones. Those of a log line are strings."""
+        """The fields that the read requested with `fields`, except missing ones."
+        " The fields of a log line are strings."""
         if "fields" not in self._fields:
             raise TidemarkError(
-                f"{self._place()} came without fields. Name them in the option fields of the read."
-                " A record that is too large to fit into a response with its fields also comes without them."
+                f"{self._place()} was read without fields. Request them with the option fields of the read."
+                " A record also has no fields if they would make it too large for a response."
             )
         return {name: json.loads(text) for name, text in (self._fields["fields"] or {}).items()}
 
@@ -270,13 +278,13 @@ class TopicRecord:
 
     @property
     def replay(self) -> int | None:
-        """The mark of the replay that has sent the record. A later replay has a higher one. None outside of replays."""
+        """The marker of the replay that delivered the record, or None. A later replay has a higher marker."""
         mark = dict(self.headers).get("tidemark-replay")
         return int(mark) if mark and mark.isdigit() and len(mark) <= 15 else None
 
     @property
     def cursor(self) -> str:
-        """A text with which `read` or `follow` goes on after this record."""
+        """A string with which `read` or `follow` resumes after this record."""
         if self._place_in_read is None:
             raise TidemarkError(NO_CURSOR)
         cursors, count = self._place_in_read
@@ -309,4 +317,4 @@ class TopicRecord:
         return f"{self.topic}-{self.partition} at offset {self.offset}"
 
     def _is_not(self, what: str) -> TidemarkError:
-        return TidemarkError(f"The value of {self._place()} is not {what}. Its property bytes has what is stored.")
+        return TidemarkError(f"The value of {self._place()} is not {what}. The property bytes has the stored value.")

@@ -36,8 +36,8 @@ def compare_settings(http: Http, topic: str, partitions: int, configs: Mapping[s
         differences.append(f"its settings cannot be compared ({error})")
     if less := "; ".join(f"{name} is {found[name]}" for name in _keeping_less(found, asked)):
         raise TidemarkError(
-            f"The topic {topic} exists, and keeps less than create asks for: {less}."
-            ' Change that with "tidemark topics configure", or ask for what the topic has.'
+            f"The topic {topic} exists, and retains less data than create requests: {less}."
+            ' Change that with "tidemark topics configure", or pass the current settings of the topic.'
         )
     if differences:
         warn(f"The topic {topic} exists, and create does not change it: {'; '.join(differences)}.")

@@ -16,7 +16,7 @@ _SPLITS_FOR_EACH_READER = 4
 
 
 class Splits(list[str]):
-    """The texts for `read(split=…)`: by partition, and in each partition in the order of the read."""
+    """The strings for `read(split=…)`, sorted by partition, and within a partition in the order of the read."""
 
     def __init__(self, texts: Iterable[str], max_parallel: int, held_back: dict[int, int]) -> None:
         super().__init__(texts)
@@ -62,7 +62,9 @@ def parse_split(topic: str, given: str) -> Cursor:
         saved = decode(given)["split"]
         first = Cursor(saved["topic"], dict(saved["query"]), saved["token"], {}, saved["token"] is None)
     except (ValueError, LookupError, TypeError, AttributeError):
-        raise TidemarkError("The split is damaged. Pass one text of splits(), exactly as it was given.") from None
+        raise TidemarkError(
+            "The split is not valid. Pass one of the strings from splits(), exactly as it was returned."
+        ) from None
     if first.topic != topic:
         raise TidemarkError(f"The split is for the topic {first.topic}, not for {topic}.")
     return first

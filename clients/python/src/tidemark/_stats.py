@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _LOSSES = {
     "lost": "were deleted before the read reached them",
-    "too_large": "are too large, cannot be decoded, or have too long a name for a group",
+    "too_large": "are too large, cannot be decoded, or have a group key that is too long",
 }
 # For each argument of `stats` that names fields, the results that the API must give.
 _KINDS = {
@@ -46,10 +46,10 @@ class Numbers(NamedTuple):
 
 
 class Group(NamedTuple):
-    """The records that have one time and the same names. Each dict has the fields that the call has named."""
+    """The records with the same time bucket and group key. Each dict has the fields that the call requested."""
 
     time: datetime | None
-    """The start of the time bucket, in the zone of the call."""
+    """The start of the time bucket, in the time zone of the call."""
     names: dict[str, str | None]
     count: int  # type: ignore[assignment]
     numbers: dict[str, Numbers | None]
@@ -60,14 +60,14 @@ class Group(NamedTuple):
 
 
 class Stats(list[Group]):
-    """The groups by time, and then by their names. A call with neither has one group, also for no records."""
+    """The groups, sorted by time and group key. Without `by` and `group_by`, there is always exactly one group."""
 
     def __init__(
         self, groups: Iterable[Group], uncompared: int, held_back: dict[int, int], digits: int | None = None
     ) -> None:
         super().__init__(groups)
         self.uncompared = uncompared
-        """How many records have a value that could not be added or compared."""
+        """How many records have a value that could not be aggregated or compared."""
         self.held_back = held_back
         """For each partition, how many offsets are left out because a transaction is open."""
         self.digits = digits
@@ -150,7 +150,7 @@ class StatsRead:
         if _is_unparsed(self._example):
             warn(
                 f"In {self._topic}, {self._uncompared} of the records have a value that could not be parsed or"
-                " compared. At least one is a text that might count, but that no format of parse fits,"
+                " compared. At least one is text that might count, but that matches none of the formats in parse,"
                 f" such as {self._example['value']!r}."
             )
         elif self._uncompared and self._example["expected"] == "time":
@@ -160,8 +160,8 @@ class StatsRead:
             )
         elif self._uncompared:
             warn(
-                f"In {self._topic}, {self._uncompared} of the records have a value that could not be added or compared,"
-                f" such as {self._example['value']!r} in {self._example['field']}."
+                f"In {self._topic}, {self._uncompared} of the records have a value that could not be aggregated or"
+                f" compared, such as {self._example['value']!r} in {self._example['field']}."
                 " A sum takes only numbers, and a record counts only if it meets the conditions."
                 " To see such values, group by that field, or ask for its last value."
             )
@@ -247,7 +247,7 @@ class StatsRead:
         except OverflowError:
             raise TidemarkError(
                 f"Some records have the time {time}, which as milliseconds is too late for a datetime."
-                ' Leave them out with end="9999-01-01".'
+                ' Exclude them with end="9999-01-01".'
             ) from None
         if start and start.fold:
             # Within one zone, Python takes both passes of a repeated hour as equal.
@@ -285,6 +285,6 @@ def _zone_of(name: str) -> tzinfo:
             if known.lower() == name.lower():
                 return ZoneInfo(known)
     raise ValueError(
-        f"The zone {name!r} is not known. Give a name such as Europe/Berlin, or an offset such as -05:00."
+        f"The time zone {name!r} is not known. Pass a name such as Europe/Berlin, or an offset such as -05:00."
         " On Windows, Python needs the package tzdata for names."
     )

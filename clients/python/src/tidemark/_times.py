@@ -59,7 +59,8 @@ def time_ms(value: Time) -> int:
         ms = value
     if ms is None or ms < 0:
         raise ValueError(
-            f"{value!r} is not a clear time since 1970. Give a datetime with tzinfo, milliseconds, or a text such as"
+            f"{value!r} is not an unambiguous time since 1970."
+            " Pass a datetime with tzinfo, milliseconds, or a string such as"
             " '-1h', 'now', '2026-05-20' (in UTC) or '2026-05-20 16:00+02:00'."
         )
     return ms

@@ -143,7 +143,10 @@ class Worker:
                     f"The handler for {place} has run for more than {self._limit_ms} ms. Its lock is no longer renewed."
                 )
                 if self._hanging == _MAX_HANGING:
-                    warn(f"{_MAX_HANGING} handlers hang. The worker takes no records until one of them ends.")
+                    warn(
+                        f"{_MAX_HANGING} handlers are hanging."
+                        " The worker receives no records until one of them returns."
+                    )
 
     def _running(self) -> int:
         return sum(len(lock.running) for lock in self._locks.values())
@@ -212,14 +215,14 @@ class Worker:
         self._may_create = False
         if answer.get("retry_backoff_unset"):
             warn_once(
-                f"The group {self._source.group} sets no wait, so a short outage can use up all deliveries of a record."
-                ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.'
-                " Without share.isolation.level=read_committed, it also gets aborted records."
+                f"The group {self._source.group} has no retry backoff, so a short outage can use up all deliveries of"
+                ' a record. Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.'
+                " Without share.isolation.level=read_committed, it also receives aborted records."
             )
         done = set(map(id, sent))
         self._unsent = [outcome for outcome in self._unsent if id(outcome) not in done]
         if "LOCK_LOST" in answer["results"][: len(renewed)]:
-            warn("A lock has ended while its handler ran, so another worker may handle the same record.")
+            warn("A lock expired while its handler was running, so another worker may handle the same record.")
         records: list[dict[str, Any]] = answer.get("data", [])
         renew_at = began + self._lock_ms / 3000
         give_up_at = _NEVER if self._limit_ms is None else time.monotonic() + self._limit_ms / 1000
@@ -264,7 +267,7 @@ class Worker:
             self._may_create = False
             self._source.create()
         elif is_outage(error) and may_go_on:
-            warn(f"The worker goes on after this error: {error}")
+            warn(f"The worker continues after this error: {error}")
             self._outage_until = time.monotonic() + (_FIRST_PAUSE_S if self._locks else OUTAGE_PAUSE_S)
         else:
             # The records that cannot be acknowledged come again when their locks end.

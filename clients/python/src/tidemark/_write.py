@@ -26,21 +26,21 @@ BATCH_BYTES = 1 << 20
 _BATCH_FRAME_BYTES = 64
 
 _OTHER_VERSION = (
-    "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of"
-    " its schema."
+    "An earlier call with this idempotency key stored different bytes."
+    " They may be this record, encoded with an earlier version of its schema."
 )
 _OTHER_RECORD = (
-    "A record was not stored, because an earlier call with this idempotency key has stored another in its place."
+    "A record was not stored, because an earlier call with this idempotency key stored a different record in its place."
 )
 _SAME_EVENT = " If it is the same event again, it is stored already. Only a new event needs a new key."
-_OTHER_NUMBER = "An earlier call with this idempotency key had another number of records."
+_OTHER_NUMBER = "An earlier call with this idempotency key had a different number of records."
 
 
 class WriteError(TidemarkError):
     """A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them."""
 
     idempotency_key: str | None = None
-    """The key with which to repeat the whole call. None if it sent no key, or several of the client's own."""
+    """The key with which to repeat the whole call. None if the call sent no key, or several generated keys."""
 
     def __init__(
         self,
@@ -282,15 +282,15 @@ class Writer:
     def _way_on(self, cause: TidemarkError, taken: int, is_certain: bool) -> str:
         """Names one way on, which stores no record twice."""
         if self._has_key_other_records:
-            return " Read the topic, and write only the records that it lacks, with a new key."
-        cure = " Remove the cause" if self._culprit is None else f" Mend or leave out record {self._culprit}"
+            return " Read the topic, and write only the missing records, with a new key."
+        advice = " Fix the cause" if self._culprit is None else f" Fix or omit record {self._culprit}"
         is_partial = is_certain and len(self._failed) < taken
         if not self._own_key or taken == 1:
-            return f"{cure}, and write only the records that are not stored." if is_partial else ""
+            return f"{advice}, and write only the records that are not stored." if is_partial else ""
         # Without the bad record, a repeated call may cut the stored records into other requests.
         if is_partial and cause.status in (400, 404, 413, 422):
-            return f"{cure}, and write only the records that are not stored, with a new key."
-        return f"{cure}, and repeat the whole call with the same key."
+            return f"{advice}, and write only the records that are not stored, with a new key."
+        return f"{advice}, and repeat the whole call with the same key."
 
     def finish(self, waiting: deque[Entry], bad: tuple[int, NewRecord, Exception] | None) -> None:
         # A request that ends before the bad record would use up its key.
@@ -298,7 +298,7 @@ class Writer:
             self.store(self.take(waiting))
         if bad:
             self.refuse(*bad)
-        self.give_up(waiting, "a record of its request")
+        self.give_up(waiting, "another record in its request")
 
 
 def _checked_key(given: str | UUID | int) -> str:
@@ -306,7 +306,7 @@ def _checked_key(given: str | UUID | int) -> str:
 
     key = str(given) if isinstance(given, (UUID, int)) else given
     if not (isinstance(key, str) and re.fullmatch("[!-~]{1,200}", key)):
-        raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
+        raise ValueError("An idempotency key must have 1 to 200 ASCII characters, without spaces.")
     return key
 
 

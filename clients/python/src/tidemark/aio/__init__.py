@@ -69,7 +69,7 @@ class _Lazy(Generic[T]):
 
 
 class Tidemark:
-    """Takes the arguments of `tidemark.Tidemark`. The first call reports a wrong one."""
+    """Takes the arguments of `tidemark.Tidemark`. An invalid argument is reported by the first call."""
 
     def __init__(self, url: str | None = None, **options: Any) -> None:
         self._plain = _Lazy(lambda: tidemark.Tidemark(url, **options))
@@ -172,7 +172,7 @@ class _Source(Iterable[Any]):
 
 
 class Records(AsyncIterator[TopicRecord]):
-    """A wait for the next record that is cancelled loses nothing, and the loop can go on."""
+    """Cancelling a wait for the next record loses nothing, and the iteration can continue."""
 
     def __init__(self, begin: Callable[[], tidemark.Records]) -> None:
         self._beginning = _start(begin)
@@ -181,7 +181,7 @@ class Records(AsyncIterator[TopicRecord]):
         self._has_looped = False
 
     async def ready(self) -> None:
-        """Returns when the start is fixed."""
+        """Returns once the start position has been determined."""
         if not self._beginning.done():
             await asyncio.wrap_future(self._beginning)
         self._beginning.result()
@@ -335,7 +335,7 @@ class Queue:
 
 
 def on_records(handler: Handler, **options: Any) -> Callable[..., dict[str, Any]]:
-    """Returns a plain function, as Lambda needs it. All its calls share one loop, so a handler can keep connections."""
+    """Returns a synchronous Lambda handler. Its invocations share one event loop, so connections can be reused."""
     handle = _awaiting(handler, None)
     plain = tidemark.on_records(lambda record: _loop_of_functions().run_until_complete(handle(record)), **options)
 
@@ -345,7 +345,7 @@ def on_records(handler: Handler, **options: Any) -> Callable[..., dict[str, Any]
         except RuntimeError:
             pass
         else:
-            raise RuntimeError("This function runs a loop of its own. Call it as asyncio.to_thread(function, event).")
+            raise RuntimeError("This function runs its own event loop. Call it as asyncio.to_thread(function, event).")
         return plain(event, context)
 
     return function
@@ -363,13 +363,13 @@ async def _within(work: Awaitable[object], limit_s: float) -> object:
     task.cancel()
     await asyncio.wait([task])
     if late:
-        raise TimeoutError("The handler was cancelled, because its time was over.")
+        raise TimeoutError("The handler was cancelled, because it timed out.")
     return task.result()
 
 
 def _awaiting(handler: Handler, limit_s: float | None) -> Callable[[TopicRecord], Coroutine[Any, Any, object]]:
     if not callable(handler) or inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
-        raise TypeError("The handler must be an async function that takes a record, and has no yield.")
+        raise TypeError("The handler must be an async function that takes a record, and not a generator.")
 
     async def handle(record: TopicRecord) -> object:
         result = handler(record)

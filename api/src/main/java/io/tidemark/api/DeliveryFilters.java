@@ -47,8 +47,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             if (!fields.flag(WILDCARDS) && hasWildcard(fields)) {
                 throw fields.invalid(
                                 "where",
-                                "has a * that was no wildcard when this replay was started."
-                                        + " Delete the replay, and start it again with the value in double quotes")
+                                "contains a * that was not a wildcard when this replay was" + " started. Delete the replay, and start it again with the value in" + " double quotes")
                         .named(ErrorName.INVALID_CONDITION);
             }
             return ResultOrError.of(RangeFilters.of(compiled, schemas)
@@ -87,8 +86,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                         .isPresent()) {
                     throw new RecordFilter.UndecidedException(
                             ErrorName.DECIMAL_MARK_NEEDED,
-                            "the decimal mark decides about the record at offset " + record.offset()
-                                    + ". Delete the replay, and start it with decimal_mark");
+                            "whether the record at offset " + record.offset() + " matches depends on the decimal separator." + " Delete the replay, and start it again with decimal_mark");
                 }
                 yield Verdict.UNCOMPARED;
             }

@@ -208,7 +208,7 @@ record FetchRoutes(
         Optional<String> offset = query.text("offset");
         if (from.isPresent() == offset.isPresent()) {
             throw HttpErrorException.badRequest(
-                    "Give either the query parameter offset (a number, earliest or latest) or from (a time).");
+                    "Specify either the query parameter offset (a number, earliest or latest) or" + " from (a time).");
         }
         return from.isPresent()
                 ? Optional.of(TimestampParser.required(query, "from"))
@@ -221,13 +221,13 @@ record FetchRoutes(
                 .anyMatch(name -> request.query().text(name).isPresent());
         if (request.answerType() == MediaType.OCTETS && isForJson) {
             throw HttpErrorException.badRequest(
-                    "key_format, value_format, fields and limit are only for JSON answers.");
+                    "key_format, value_format, fields and limit are only supported for JSON responses.");
         }
         for (String name : RecordSearch.PARAMETERS) {
             if (request.answerType() != MediaType.JSON
                     && request.query().text(name).isPresent()) {
                 throw request.query()
-                        .invalid(name, "is only for JSON answers here. The route of the topic has it for all");
+                        .invalid(name, "is only supported for JSON responses on this route." + " The topic's records route supports it for all formats");
             }
         }
         return form;

@@ -49,7 +49,7 @@ public record HandlerDependencies(
     public HandlerDependencies {
         if (!CLUSTER_ID_PATTERN.matcher(clusterId).matches()) {
             throw new IllegalArgumentException(
-                    "The cluster id is \"" + clusterId + "\": give " + CLUSTER_ID_RULE + ".");
+                    "The cluster id is \"" + clusterId + "\", but must consist of " + CLUSTER_ID_RULE + ".");
         }
     }
 

@@ -39,7 +39,7 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
                 .text("by")
                 .map(text -> BucketParser.parse(text, zone.orElse(RangeParameters.UTC))
                         .orElseThrow(() -> parameters.invalid(
-                                "by", "is \"" + ErrorTextShortener.text(text) + "\": give " + BucketParser.EXPECTED)));
+                                "by", "is \"" + ErrorTextShortener.text(text) + "\", but must be " + BucketParser.EXPECTED)));
         return RangeParameters.atLevel(
                 request, parameters, zone, selection -> histogram(request, parameters, selection, by));
     }
@@ -48,7 +48,7 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
             ApiRequest request, QueryParameters parameters, RangeSelection selection, Optional<TimeBuckets> by) {
         long buckets = parameters.number("buckets", 1, Histogram.MAX_BUCKETS).orElse(DEFAULT_BUCKETS);
         if (by.isPresent() && parameters.text("buckets").isPresent()) {
-            throw parameters.invalid("by", "decides the number of buckets: leave out buckets");
+            throw parameters.invalid("by", "determines the number of buckets, so it cannot be combined with buckets");
         }
         RangeQuery query =
                 RangeParameters.query(parameters, selection, RangeQuery.Order.PARTITION, /* follows= */ false, schemas);
@@ -65,7 +65,7 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
         }
         if (parameters.text("limit").isPresent()) {
             throw parameters.invalid(
-                    "limit", "is the number of splits, and needs split_bytes: a histogram counts all records");
+                    "limit", "limits the number of splits, so it requires split_bytes." + " A histogram always counts all records");
         }
         RequestDeadline deadline = request.invocation().deadline();
         LongConsumer searched = request.invocation().beginSearch();

@@ -101,7 +101,7 @@ record OtlpRoutes(RecordAppender appender, Clock clock) {
                 left = withoutTooLarge(left, attempt);
                 // With an idempotency key, each attempt finds only one record.
                 if (producer.isIdempotent()) {
-                    CpuBudget.check("Send fewer records that are too large.");
+                    CpuBudget.check("Send fewer oversized records in one request.");
                 }
             }
         }

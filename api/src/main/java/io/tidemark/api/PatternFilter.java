@@ -56,7 +56,7 @@ final class PatternFilter implements RecordFilter {
         Optional<String> typed = parameters.formText("where");
         if (typed.isEmpty()) {
             if (ignoresCase) {
-                throw parameters.invalid("where_ignore_case", "needs where. For search, use ignore_case");
+                throw parameters.invalid("where_ignore_case", "requires where. For search, use ignore_case");
             }
             return parameters;
         }
@@ -81,7 +81,7 @@ final class PatternFilter implements RecordFilter {
     }
 
     private static HttpErrorException invalidCondition(QueryParameters parameters, IllegalArgumentException cause) {
-        return parameters.invalid("where", "is wrong: " + cause.getMessage()).named(ErrorName.INVALID_CONDITION);
+        return parameters.invalid("where", "is not valid: " + cause.getMessage()).named(ErrorName.INVALID_CONDITION);
     }
 
     static DecimalMark mark(QueryParameters parameters) {

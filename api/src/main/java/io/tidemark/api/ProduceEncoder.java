@@ -77,8 +77,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             if (e.error() == SchemaError.NO_SUBJECT && choice.isImplicit()) {
                 throw HttpErrorException.at(
                         where,
-                        "type is missing, and the subject " + choice.part().subjectOf(request.topic())
-                                + " has no schema. Give BINARY, STRING or JSON.");
+                        "type is missing, and the subject " + choice.part().subjectOf(request.topic()) + " has no schema. Specify BINARY, STRING or JSON.");
             }
             throw HttpErrorException.at(e.error().code(), where, e.getMessage());
         }
@@ -88,7 +87,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         try {
             return schema.encoder().encode(json);
         } catch (MisfitException e) {
-            throw HttpErrorException.at(where, "data does not fit schema " + schema.id() + ": " + e.getMessage());
+            throw HttpErrorException.at(where, "data does not match schema " + schema.id() + ": " + e.getMessage());
         }
     }
 
@@ -107,7 +106,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         RegisteredSchema schema = byId(id);
         String type = SchemaChoice.nameOf(schema.type());
         if (choice.type().filter(wanted -> wanted != schema.type()).isPresent()) {
-            throw HttpErrorException.at(where, "type must be " + type + ", because schema " + id + " is one.");
+            throw HttpErrorException.at(where, "type must be " + type + ", which is the type of schema " + id + ".");
         }
         return new Chosen(
                 id,
@@ -159,11 +158,11 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         if (reservedBytes >= HandlerDependencies.ENCODED_RECORDS.limitBytes()) {
             throw new HttpErrorException(new HttpError(
                     41300,
-                    "The records are far larger than their JSON when they are encoded: send fewer in one request."));
+                    "The encoded records are far larger than their JSON. Send fewer records in one request."));
         }
         if (!HandlerDependencies.ENCODED_RECORDS.tryReserve(lacking)) {
             throw new HttpErrorException(
-                    HttpError.unavailable("There is no memory now to encode the records. Send the request again."));
+                    HttpError.unavailable("There is currently not enough memory to encode the records. Send the request again."));
         }
         reservedBytes += lacking;
     }

@@ -41,7 +41,7 @@ final class RangeParameters {
         for (String name : List.of("search", "regex", "exclude", "contains", "where", "filters")) {
             if (parameters.text(name).equals(Optional.of(""))
                     && parameters.text("page_token").orElse("").isEmpty()) {
-                throw parameters.invalid(name, "is empty. To read without it, leave it out");
+                throw parameters.invalid(name, "is empty. To read without it, omit it");
             }
         }
         return PatternFilter.withoutWhere(parameters.withoutEmptyValues(/* except...= */ "key", "exact_key"));
@@ -99,7 +99,7 @@ final class RangeParameters {
                 parameters.text("end_offsets").map(list -> list.split(",", -1)).orElse(new String[0])) {
             Matcher parts = PARTITION_AND_OFFSET.matcher(pair.strip());
             if (!parts.matches()) {
-                throw parameters.invalid("end_offsets", "needs pairs of a partition and an offset, such as 0:120,1:87");
+                throw parameters.invalid("end_offsets", "must be a list of partition:offset pairs, such as 0:120,1:87");
             }
             int partition = Integer.parseInt(parts.group(1));
             if (ends.containsKey(partition)) {
@@ -135,7 +135,7 @@ final class RangeParameters {
             return ZoneNames.find(name);
         } catch (DateTimeException _) {
             throw parameters
-                    .invalid("zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00")
+                    .invalid("zone", "is not a known time zone. Specify a name such as Europe/Berlin, or an offset" + " such as -05:00")
                     .named(ErrorName.UNKNOWN_TIME_ZONE);
         }
     }

@@ -46,7 +46,7 @@ record StatsRoute(TimeRangeService ranges, SchemaLookup schemas, SplitReplies sp
                 parameters.flag("follow") || parameters.text("max_wait_ms").isPresent();
         if (request.answerType() != MediaType.JSON || isLimited || waits) {
             throw parameters.invalid(
-                    "stats", "aggregates all stored records: accept JSON, and leave out follow, max_wait_ms and limit");
+                    "stats", "requires a JSON response, and cannot be combined with follow, max_wait_ms or limit");
         }
         Optional<PatternFilter> patterns = PatternFilter.of(parameters, schemas);
         try (GroupAggregation groups = aggregation(parameters, stats, patterns.map(PatternFilter::conditions))) {
@@ -73,7 +73,7 @@ record StatsRoute(TimeRangeService ranges, SchemaLookup schemas, SplitReplies sp
     private static JsonFieldReader json(QueryParameters parameters) {
         String json = parameters.formText("stats").orElseThrow();
         if (!StrictJsonMapper.isJson(json, 0)) {
-            throw parameters.invalid("stats", "is not JSON: give an object such as {\"results\":[{\"sum\":\"ms\"}]}");
+            throw parameters.invalid("stats", "is not JSON. Specify an object such as {\"results\":[{\"sum\":\"ms\"}]}");
         }
         return StatsQuery.reader(StrictJsonMapper.read(json));
     }

@@ -83,10 +83,10 @@ record TimeRangeRoutes(
                 : isStream && !hasEnd && order != RangeQuery.Order.NEWEST;
         if (follows && !selection.endOffsets().isEmpty()) {
             throw parameters.invalid(
-                    "follow", "reads new records, which end_offsets leaves out: give only one of them");
+                    "follow", "reads new records, so it cannot be combined with end_offsets");
         }
         if (follows && order == RangeQuery.Order.NEWEST) {
-            throw parameters.invalid("follow", "needs another order: newest reads away from new records");
+            throw parameters.invalid("follow", "cannot be combined with order=newest, which reads backward");
         }
         Supplier<RangeQuery> queries = () -> RangeParameters.query(parameters, selection, order, follows, schemas);
         RecordJson form = RecordJson.of(parameters);
@@ -157,11 +157,11 @@ record TimeRangeRoutes(
                 .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
                 .orElse(0L);
         if (waitMs > 0 && !follows) {
-            throw parameters.invalid("max_wait_ms", "needs follow=true: only such a read waits for new records");
+            throw parameters.invalid("max_wait_ms", "requires follow=true, because no other read waits for new records");
         }
         if (waitMs > 0 && request.body().size() > MAX_WAITING_BODY_BYTES) {
             throw parameters.invalid(
-                    "max_wait_ms", "needs a body of at most " + MAX_WAITING_BODY_BYTES + " bytes: leave it out");
+                    "max_wait_ms", "requires a request body of at most " + MAX_WAITING_BODY_BYTES + " bytes");
         }
         return Duration.ofMillis(waitMs);
     }

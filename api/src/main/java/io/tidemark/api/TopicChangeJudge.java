@@ -65,8 +65,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         }
         throw Consents.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
-                "partitions " + topic.partitionCount() + " -> " + count + " cannot be undone, and moves the keys: a"
-                        + " reader that is behind can get the newer records of a key before its older ones.")));
+                "Increasing the partitions from " + topic.partitionCount() + " to " + count + " cannot be undone, and moves keys to other partitions." + " A consumer that is behind can then receive a key's newer records before its older ones.")));
     }
 
     private Optional<Need> need(TopicConfigKey key, TopicConfig after) {
@@ -94,7 +93,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
                                 && (after.isCompacted()
                                         || after.retentionTime().isPresent()
                                         || after.retentionSizeBytes().isPresent()))
-                        .map(cause -> need(Consent.LOWER_RETENTION, cause, after, "records that the table lacks"));
+                        .map(cause -> need(Consent.LOWER_RETENTION, cause, after, "records that are not in the table yet"));
         };
     }
 
@@ -109,7 +108,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
     }
 
     private static String lossByCompaction(String lag, TopicConfig after) {
-        String loss = "all records without a key, and each record but the newest of its key";
+        String loss = "all records without a key, and all but the newest record of each key";
         if (limit(after, lag) == 0) {
             return loss;
         }

@@ -144,7 +144,7 @@ record TopicRoutes(
         // The permission was checked for the name, so the id must belong to it.
         Topic topic = HttpErrorConverter.valueOf(topics.describe(request.topic()));
         if (!topic.id().toString().equals(id.get())) {
-            throw request.query().invalid("topic_id", "is not the id of the topic that has this name now");
+            throw request.query().invalid("topic_id", "does not match the current id of the topic");
         }
         HttpErrorConverter.valueOf(topics.delete(topic.id()));
         return ApiReply.noContent();

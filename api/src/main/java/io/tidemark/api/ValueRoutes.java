@@ -112,7 +112,7 @@ record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
             return error;
         }
         Line line = lines.get(results.cause().orElseThrow());
-        String message = "Line " + line.number() + " is refused, and with it the whole request: " + error.message();
+        String message = "The whole request was rejected because of line " + line.number() + ": " + error.message();
         return new HttpError(error.errorCode(), message, error.refusal(), error.headers(), error.details());
     }
 
@@ -120,8 +120,7 @@ record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
         List<String> warnings = new ArrayList<>();
         long withoutTime = ownTimes.stream().filter(Optional::isEmpty).count();
         if (withoutTime > 0 && request.query().formText(TIME_FIELD).isPresent()) {
-            warnings.add("In " + withoutTime + " of " + stored.size() + " records, the time field is missing,"
-                    + " unreadable or out of range. They have the time of the request.");
+            warnings.add("In " + withoutTime + " of " + stored.size() + " records, the time field is missing, unreadable or out of range." + " These records were given the time of the request.");
         }
         long oldestMs =
                 stored.stream().mapToLong(RecordAppendResult::timestampMs).min().orElseThrow();

@@ -181,7 +181,7 @@ public final class FirstLookupReport {
             for (TopicPartition partition : partitions) {
                 OffsetAndTimestamp found = answers.get(partition);
                 if (found == null || found.offset() != offset || found.timestamp() != timeOf(offset)) {
-                    throw new IllegalStateException("%s answers %s for the time %d in %s, instead of offset %d"
+                    throw new IllegalStateException("%s returns %s for the time %d in %s, instead of offset %d"
                             .formatted(address, found, timeMs, partition, offset));
                 }
             }

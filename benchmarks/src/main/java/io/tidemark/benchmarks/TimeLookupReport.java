@@ -89,7 +89,7 @@ public final class TimeLookupReport {
                 OffsetAndTimestamp found = consumer.offsetsForTimes(Map.of(PARTITION, firstMs + offset))
                         .get(PARTITION);
                 if (found == null || found.offset() != offset) {
-                    throw new IllegalStateException(configs + " answers " + found + " instead of offset " + offset);
+                    throw new IllegalStateException(configs + " returns " + found + " instead of offset " + offset);
                 }
             }
             return lookups;

@@ -234,7 +234,7 @@ final class HabitsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        a | {"id":"x"}                  | line 3 was rejected: value: data does not fit schema 1: $.id
+        a | {"id":"x"}                  | line 3 was rejected: value: data does not match schema 1: $.id
         b | {"id":1}},"key":{"data":"x" | line 3 has a value that is not JSON
         c | ''                          | line 3 has a value that is not JSON
         d | null                        | line 3 has a value that is null

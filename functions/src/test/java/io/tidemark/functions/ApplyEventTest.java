@@ -50,7 +50,7 @@ final class ApplyEventTest {
     private static final String ORDERS =
             "'orders':{'partitions':2,'configs':{'retention.ms':-1},'subscriptions':{'s':{@,'tries':7}},'queues':{'q':{@,'concurrency':3}}}";
 
-    private static final String HIDDEN = ": not declared, and stays: anything that you may not see";
+    private static final String HIDDEN = ": not declared, and left unchanged: anything that you are not allowed to see";
 
     private TestEnvironment log = new TestEnvironment(1);
 
@@ -392,7 +392,7 @@ final class ApplyEventTest {
         apply("'t':{}");
 
         assertThat(planOfNewQueue(".*/subscriptions", 500).leftovers(Runnable::run))
-                .containsExactly("The search for what stays undeclared is incomplete: No.");
+                .containsExactly("The search for undeclared resources is incomplete: No.");
     }
 
     private ApplyPlan planOfNewQueue(String failingPaths, int status) {
@@ -427,7 +427,7 @@ final class ApplyEventTest {
                         "leftovers",
                         "'t':{'subscriptions':{'s':{@,'tries':2}},'queues':{'q':{'start':'latest'}}}",
                         new FaultInjector()))
-                .containsExactly(json("topics.t.subscriptions.s: not declared, and stays: filters [{'key':['k']}]"));
+                .containsExactly(json("topics.t.subscriptions.s: not declared, and left unchanged: filters [{'key':['k']}]"));
     }
 
     @Test

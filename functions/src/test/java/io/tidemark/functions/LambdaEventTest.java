@@ -131,7 +131,7 @@ class LambdaEventTest {
             })
     void eventWithTheDataOfAnotherServiceFailsAndSaysWhatToDo(String event) {
         assertThatThrownBy(() -> invoke(event))
-                .hasMessageContainingAll("function produce", "nothing of this event was stored", "/values")
+                .hasMessageContainingAll("function produce", "this event was not stored", "/values")
                 .hasMessageNotContaining("tea");
     }
 
@@ -151,7 +151,7 @@ class LambdaEventTest {
         Map<String, int[]> event = Map.of("Records", new int[HttpLimits.MAX_EVENT_TOKENS]);
 
         assertThatThrownBy(() -> LambdaApiHost.invoke(host.handler(HttpLambdaFunction.PRODUCE), event, TIME))
-                .hasMessageContaining("nothing of this event was stored");
+                .hasMessageContaining("this event was not stored");
     }
 
     @Test
@@ -180,7 +180,7 @@ class LambdaEventTest {
                 HttpLambdaFunction.FETCH, LambdaApiHost.event("GET", "/v3/clusters", Map.of(), "", false), TIME);
 
         assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.text()).contains("The function fetch does not answer this path. Call the function admin.");
+        assertThat(answer.text()).contains("The function fetch does not serve this path. Call the function admin.");
     }
 
     @Test

@@ -28,7 +28,7 @@ final class LocalSubscriptionDeliveryTest {
     void deploymentWithoutSubscriberFunctionsRefusesAll() throws StartupException {
         SubscriberInvocationConfig rules = rules(Map.of(FUNCTIONS, "", PARTITIONS, "100"));
 
-        assertThat(rules.refusal().apply("arn:a").orElseThrow()).contains("may call no functions");
+        assertThat(rules.refusal().apply("arn:a").orElseThrow()).contains("is not allowed to call any function");
     }
 
     @Test

@@ -30,7 +30,7 @@ public final class ApplyPlan {
      * must refuse that itself, if the API asks for a confirmation, which means that the topic has records.
      */
     public static final String COMPACTION_WITH_GROWTH =
-            "A compacted topic cannot get more partitions if it has records. Change cleanup.policy in a step of its own.";
+            "A compacted topic cannot get more partitions if it has records." + " Change cleanup.policy in a separate apply.";
 
     private static final int REQUESTS_AT_ONCE = 16;
 
@@ -133,8 +133,7 @@ public final class ApplyPlan {
             try {
                 return errors.isEmpty() ? search.get() : List.of();
             } catch (HttpErrorException e) {
-                errors.add("The search for what stays undeclared is incomplete: "
-                        + e.problem().message());
+                errors.add("The search for undeclared resources is incomplete: " + e.problem().message());
                 return List.of();
             }
         });

@@ -100,7 +100,7 @@ final class ClusterView implements ClusterApi {
                 .mapToInt(page -> page.unlistedQueues().getOrDefault(group, 0))
                 .sum();
         if (unlisted > 0) {
-            topics.add(unlisted + (unlisted == 1 ? " topic" : " topics") + " that you may not see");
+            topics.add(unlisted + (unlisted == 1 ? " topic" : " topics") + " that you are not allowed to see");
         }
         return Optional.of(topics);
     }

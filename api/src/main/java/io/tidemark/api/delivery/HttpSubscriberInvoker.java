@@ -103,7 +103,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     public Answer call(String function, List<DeliveredRecord> records) {
         Optional<FunctionUrl> url = FunctionUrl.parse(function);
         if (url.isEmpty()) {
-            return new Answer.Unavailable("this is no valid URL: " + UrlSecrets.hide(function), false);
+            return new Answer.Unavailable("the URL is not valid: " + UrlSecrets.hide(function), false);
         }
         Event event = new Event(LambdaKafkaEventCodec.event(clusterId, records).toByteArray());
         HttpPost request = request(url.get(), event);
@@ -169,9 +169,9 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     private Answer unanswered(HttpPost request) {
         if (request.isCancelled()) {
-            return new Answer.Failed(Optional.empty(), "no answer within " + timeout.toSeconds() + " seconds");
+            return new Answer.Failed(Optional.empty(), "no response within " + timeout.toSeconds() + " seconds");
         }
-        String error = "the connection ended without an answer; let the function answer 500 when it fails";
+        String error = "the connection was closed without a response; make the function return status 500 when it fails";
         return new Answer.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
     }
 
@@ -196,11 +196,11 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             if (body.length > 0 && !encoding.getValue().matches("(?i)(identity)?")) {
                 return new Answer.Failed(
                         Optional.empty(),
-                        head + " with Content-Encoding " + encoding.getValue() + "; send the answer uncompressed");
+                        head + " with Content-Encoding " + encoding.getValue() + "; send the response uncompressed");
             }
         }
         if (body.length > MAX_ANSWER_BYTES) {
-            return new Answer.Failed(Optional.empty(), "the answer is larger than 6 MiB");
+            return new Answer.Failed(Optional.empty(), "the response is larger than 6 MiB");
         }
         // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
         // with no error header.

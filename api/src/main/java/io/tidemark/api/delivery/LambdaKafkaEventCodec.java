@@ -145,18 +145,18 @@ public final class LambdaKafkaEventCodec {
             answer = tree(body);
         } catch (IOException e) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8(), /* isJson= */ false, records)
-                    ? wrongForm("the answer is not JSON", body, records)
+                    ? wrongForm("the response is not JSON", body, records)
                     : new Answer.Handled();
         }
         JsonNode failures = answer.path(FAILURES);
         if (failures.isEmpty()
                 && hasErrorStatus(answer)
                 && records.stream().noneMatch(record -> isEcho(answer, record))) {
-            return wrongForm("the answer has the statusCode of an error", body, records);
+            return wrongForm("the response has an error statusCode", body, records);
         }
         if (failures.isMissingNode() || failures.isNull()) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8() + base64Body(answer), /* isJson= */ true, records)
-                    ? wrongForm("the answer names failures in a wrong form", body, records)
+                    ? wrongForm("the response lists failures in an invalid format", body, records)
                     : new Answer.Handled();
         }
         if (failures.isArray() && failures.isEmpty()) {

@@ -44,8 +44,7 @@ public final class QueueFunctionJson {
         Optional<Failure> failure = function.lastFailure();
         Optional<String> lostCalls = function.runs()
                 .filledUntilMs(settings.concurrency(), nowMs)
-                .map(untilMs -> "Calls without an answer take all places until " + Instant.ofEpochMilli(untilMs)
-                        + ". :resume frees them.");
+                .map(untilMs -> "Invocations without a response use up all of the concurrency until " + Instant.ofEpochMilli(untilMs) + ". Send :resume to release it earlier.");
         Optional<String> error = failure.map(last ->
                         shown(last.error(), sight) + lostCalls.map(". "::concat).orElse(""))
                 .or(() -> lostCalls);

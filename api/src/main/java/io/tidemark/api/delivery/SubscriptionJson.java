@@ -41,7 +41,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
 
     /** The warning of a redrive, also that of a queue. */
     public static final String NOTHING_TO_REDRIVE =
-            "Nothing to send: there is no new dead letter, and a redrive sends each letter only once.";
+            "Nothing to send: there is no new dead letter, and a redrive sends each dead letter only once.";
 
     private static final int MAX_FUNCTION_LENGTH = 500;
 
@@ -89,7 +89,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         long fromMs = TimestampParser.required(fields, "from");
         long toMs = TimestampParser.optional(fields, "to").orElse(NO_END_MS);
         if (toMs <= fromMs) {
-            throw body.invalid("to", "is the first time that is left out, so it must be after from");
+            throw body.invalid("to", "is the exclusive end of the range, so it must be after from");
         }
         if (text.length() > MAX_REPLAY_CHARS) {
             throw HttpErrorException.badRequest("The body has more than " + MAX_REPLAY_CHARS + " characters.");
@@ -225,9 +225,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 .filter(progress -> progress.state() == State.WAITING)
                 .toList();
         SubscriptionCursor first = waiting.get(0).cursor();
-        return (waiting.size() > 1 ? waiting.size() + " partitions wait. " : "") + "Partition "
-                + waiting.get(0).partition() + " waits at offset " + first.next() + ": "
-                + shown(first.attempts().lastError());
+        return (waiting.size() > 1 ? waiting.size() + " partitions wait. " : "") + "Partition " + waiting.get(0).partition() + " is blocked at offset " + first.next() + ": " + shown(first.attempts().lastError());
     }
 
     private String shown(String text) {

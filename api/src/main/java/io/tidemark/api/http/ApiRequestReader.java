@@ -65,7 +65,7 @@ final class ApiRequestReader {
                 .toList();
         return AcceptHeader.choose(accept, offers)
                 .orElseThrow(() ->
-                        new HttpErrorException(new HttpError(40600, "The answer can only be " + names(offers) + ".")));
+                        new HttpErrorException(new HttpError(40600, "The response is only available as " + names(offers) + ".")));
     }
 
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {

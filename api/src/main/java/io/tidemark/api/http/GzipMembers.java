@@ -42,7 +42,7 @@ public final class GzipMembers extends GZIPInputStream {
         if (count < 0) {
             long membersEnd = filled - inf.getRemaining() + TRAILER_BYTES;
             if (source.hasContentFrom(membersEnd)) {
-                throw new ZipException("More than padding follows the last member.");
+                throw new ZipException("The last gzip member is followed by data that is not padding.");
             }
         }
         return count;

@@ -180,8 +180,7 @@ public final class HttpApi {
         if (!isServerOnly && !GatewayResponse.fits(reply)) {
             throw new HttpErrorException(new HttpError(
                     50001,
-                    "The answer is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES
-                            + " bytes: ask for less."));
+                    "The response is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES + " bytes. Request less data."));
         }
         return reply;
     }

@@ -152,7 +152,7 @@ public final class QueryParameters {
     public Optional<Long> number(String name, long min, long max) {
         return text(name)
                 .map(value -> NumberParser.parse(value, min, max)
-                        .orElseThrow(() -> wrong(name, value, "give a whole number from " + min + " to " + max)));
+                        .orElseThrow(() -> wrong(name, value, "a whole number from " + min + " to " + max)));
     }
 
     /** Returns the numbers of a list with commas, none of them negative; an empty list if the parameter is missing. */
@@ -160,7 +160,7 @@ public final class QueryParameters {
         return text(name).stream()
                 .flatMap(list -> Arrays.stream(list.split(",", -1))
                         .map(value -> NumberParser.parse(value.strip(), 0, Integer.MAX_VALUE)
-                                .orElseThrow(() -> wrong(name, list, "give numbers with commas, such as 0,2,5"))))
+                                .orElseThrow(() -> wrong(name, list, "a comma-separated list of numbers, such as 0,2,5"))))
                 .map(Long::intValue)
                 .toList();
     }
@@ -172,7 +172,7 @@ public final class QueryParameters {
      */
     public <T> Optional<T> choice(String name, Map<String, T> choices) {
         return text(name)
-                .map(value -> Words.find(choices, value).orElseThrow(() -> wrong(name, value, giveOneOf(choices))));
+                .map(value -> Words.find(choices, value).orElseThrow(() -> wrong(name, value, oneOf(choices))));
     }
 
     /**
@@ -181,11 +181,11 @@ public final class QueryParameters {
      * @throws HttpErrorException 400 if the parameter is missing, or if {@code choices} has no such key
      */
     public <T> T requiredChoice(String name, Map<String, T> choices) {
-        return choice(name, choices).orElseThrow(() -> invalid(name, "is missing: " + giveOneOf(choices)));
+        return choice(name, choices).orElseThrow(() -> invalid(name, "is missing: specify " + oneOf(choices)));
     }
 
-    private HttpErrorException wrong(String name, String value, String advice) {
-        return invalid(name, "is \"" + ErrorTextShortener.text(value) + "\": " + advice);
+    private HttpErrorException wrong(String name, String value, String expected) {
+        return invalid(name, "is \"" + ErrorTextShortener.text(value) + "\", but must be " + expected);
     }
 
     /**
@@ -197,8 +197,8 @@ public final class QueryParameters {
         return choice(name, Map.of("true", true, "false", false)).orElse(false);
     }
 
-    private static String giveOneOf(Map<String, ?> choices) {
-        return "give one of " + String.join(", ", new TreeMap<>(choices).keySet());
+    private static String oneOf(Map<String, ?> choices) {
+        return "one of " + String.join(", ", new TreeMap<>(choices).keySet());
     }
 
     private static String decode(String encoded) {

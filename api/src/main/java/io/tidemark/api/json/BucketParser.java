@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Parses the {@code by} of stats and histograms: a unit such as {@code hour}, or a width such as {@code 5m}. */
 public final class BucketParser {
     public static final String EXPECTED =
-            "minute, hour, day, week, month, year, or a duration from one second to below a day, such as 10s, 5m or 1h30m";
+            "minute, hour, day, week, month, year, or a duration of at least one second and less" + " than a day, such as 10s, 5m or 1h30m";
 
     private static final Map<String, ChronoUnit> UNITS = Map.of(
             "minute", ChronoUnit.MINUTES,

@@ -29,9 +29,7 @@ public final class Consents {
     /** Returns the error for a request that lacks these confirmations. */
     public static HttpErrorException refusal(List<Need> open) {
 
-        String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To agree, add "
-                + open.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and "))
-                + " to the list allow.";
+        String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add " + open.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and ")) + " to the list \"allow\".";
         return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(open)));
     }
 }

@@ -16,7 +16,7 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
     /** The most that names, numbers and punctuation need, with a short error in place of the data. */
     private static final int FRAME_BYTES = 200;
 
-    private static final String NO_ROOM = "$: with its JSON, the record is too large for an answer";
+    private static final String NO_ROOM = "$: with its decoded JSON, the record is too large for a response";
 
     boolean isEmpty() {
         return key.isEmpty() && value.isEmpty() && fields.isEmpty();

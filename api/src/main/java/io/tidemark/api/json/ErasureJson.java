@@ -24,7 +24,7 @@ public record ErasureJson(Scope scope, Optional<Integer> partition, Bytes key, L
         List<String> origins = body.list("origins", 1_000).stream()
                 .map(name -> TopicName.parse(name.isTextual() ? name.textValue() : "")
                         .toOptional()
-                        .orElseThrow(() -> body.invalid("origins", "has an entry that is no name of a topic"))
+                        .orElseThrow(() -> body.invalid("origins", "has an entry that is not a valid topic name"))
                         .value())
                 .toList();
         if (body.value("origins").isPresent() && (origins.isEmpty() || scope != Scope.TABLE)) {

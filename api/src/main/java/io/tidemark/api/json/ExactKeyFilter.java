@@ -17,10 +17,10 @@ public final class ExactKeyFilter {
             try {
                 key = Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw parameters.invalid("exact_key", "is not base64: the key tea is dGVh");
+                throw parameters.invalid("exact_key", "is not valid base64. For example, the key tea is encoded as dGVh");
             }
             if (key.length > KeyFilter.MAX_KEY_BYTES) {
-                throw parameters.invalid("exact_key", "can have " + KeyFilter.MAX_KEY_BYTES + " bytes");
+                throw parameters.invalid("exact_key", "can have at most " + KeyFilter.MAX_KEY_BYTES + " bytes");
             }
             return RecordFilter.ofKey(Bytes.wrap(key));
         });

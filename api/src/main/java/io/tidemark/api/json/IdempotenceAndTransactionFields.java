@@ -60,8 +60,7 @@ public record IdempotenceAndTransactionFields(
         }
         Optional<String> key = request.header(IDEMPOTENCY_KEY_HEADER);
         if (key.isPresent() && producer.isPresent()) {
-            throw HttpErrorException.badRequest("Give the header " + IDEMPOTENCY_KEY_HEADER
-                    + " or a producer id, not both: each of them makes the request idempotent.");
+            throw HttpErrorException.badRequest("Specify either the header " + IDEMPOTENCY_KEY_HEADER + " or a producer id, not both: each of them makes the request idempotent.");
         }
         if (key.filter(text -> text.isEmpty() || text.length() > IdempotencyKey.MAX_LENGTH)
                 .isPresent()) {
@@ -97,7 +96,7 @@ public record IdempotenceAndTransactionFields(
         }
         if (id.isEmpty() || epoch.isEmpty() || sequence.isEmpty()) {
             throw HttpErrorException.badRequest(
-                    "producer_id, producer_epoch and base_sequence belong together: give all three or none.");
+                    "producer_id, producer_epoch and base_sequence must be used together." + " Specify all three, or none.");
         }
         if (id.get() == NONE) {
             return Optional.empty();
@@ -142,7 +141,7 @@ public record IdempotenceAndTransactionFields(
 
     private static <T> Optional<T> either(Optional<T> first, Optional<T> second, String firstName, String secondName) {
         if (first.isPresent() && second.isPresent()) {
-            throw HttpErrorException.badRequest("Give the " + firstName + " or the " + secondName + ", not both.");
+            throw HttpErrorException.badRequest("Specify either the " + firstName + " or the " + secondName + ", not both.");
         }
         return first.or(() -> second);
     }

@@ -63,8 +63,7 @@ public record NewRecordJson(
         return IntStream.range(0, headers.size())
                 .filter(i -> !headers.get(i).hasNonNull("text")
                         && isText(headers.get(i).path("value").asText("")))
-                .mapToObj(i -> "The value of headers[" + i
-                        + "] looks like text, but was decoded as base64. Give text in the field text.")
+                .mapToObj(i -> "The value of headers[" + i + "] looks like text, but was decoded as base64. To send text, use the field \"text\".")
                 .findFirst();
     }
 
@@ -120,9 +119,9 @@ public record NewRecordJson(
                         // Java's decoder does not ask for the padding, and so it would take most words.
                         .filter(any -> base64.length() % 4 == 0)
                         .orElseThrow(() -> HttpErrorException.at(
-                                where, "value is not valid base64 with its padding. Give text in the field text.")));
+                                where, "value is not valid padded base64. To send text, use the field \"text\".")));
         if (text.isPresent() && value.isPresent() && !text.equals(value)) {
-            throw header.invalid("text", "differs from value, which is base64: give only one of them");
+            throw header.invalid("text", "differs from value, which is base64. Specify only one of them");
         }
         return text.or(() -> value);
     }

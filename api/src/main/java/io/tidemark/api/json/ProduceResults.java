@@ -23,8 +23,7 @@ public final class ProduceResults {
 
     private static final KafkaErrorDetails KEY_OF_OTHER_RECORD = new KafkaErrorDetails(
                     KafkaError.INVALID_RECORD,
-                    "This record was not stored: an earlier request with the same Idempotency-Key or sequence number"
-                            + " has stored other content. Send it with a new key or number.")
+                    "This record was not stored: an earlier request with the same Idempotency-Key" + " or sequence number stored different content. Send it with a new key or number.")
             .named(ErrorName.IDEMPOTENCY_KEY_REUSED);
 
     private final List<ResultOrError<RecordAppendResult>> results;
@@ -79,7 +78,7 @@ public final class ProduceResults {
         if (isIdempotent && mayHaveStored && error.status() == UNAVAILABLE) {
             // A client that took the record for not stored would send it again with a new key.
             return HttpErrorConverter.outcomeUnknown(
-                    error.message() + " An earlier try may have stored the record, so repeat the same request.");
+                    error.message() + " An earlier attempt may have stored the record, so repeat the same request.");
         }
         return error;
     }
@@ -112,9 +111,7 @@ public final class ProduceResults {
         long stored = storedCount();
         // Any other status would invite the sender to store these records a second time.
         if (cause.isPresent() && stored > 0 && !isIdempotent) {
-            return Optional.of(HttpErrorConverter.outcomeUnknown("The request has failed after it stored " + stored
-                    + " of its records, so a retry stores those twice. "
-                    + cause.get().message()));
+            return Optional.of(HttpErrorConverter.outcomeUnknown("The request failed after it stored " + stored + " of its records, so a retry would store those twice. " + cause.get().message()));
         }
         return cause;
     }

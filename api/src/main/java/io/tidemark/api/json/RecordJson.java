@@ -71,7 +71,7 @@ public record RecordJson(
         try {
             return LogFormats.of(query.texts("parse"));
         } catch (IllegalArgumentException e) {
-            throw query.invalid("parse", "is wrong: " + e.getMessage());
+            throw query.invalid("parse", "is not valid: " + e.getMessage());
         }
     }
 

@@ -71,10 +71,10 @@ public final class RecordSearch implements RecordFilter {
         boolean ignoresCase = parameters.flag("ignore_case");
         for (String name : PARAMETERS) {
             if (parameters.text(name).equals(Optional.of(""))) {
-                throw parameters.invalid(name, "is empty. To read without it, leave it out");
+                throw parameters.invalid(name, "is empty. To read without it, omit it");
             }
             if (Bytes.utf8(parameters.text(name).orElse("")).size() > MAX_TEXT_BYTES) {
-                throw parameters.invalid(name, "can have " + MAX_TEXT_BYTES + " bytes: search for a part of it");
+                throw parameters.invalid(name, "can have at most " + MAX_TEXT_BYTES + " bytes. Search for a shorter string");
             }
         }
         // The slowest comes last, and so sees the fewest records.
@@ -93,7 +93,7 @@ public final class RecordSearch implements RecordFilter {
     private static Clause exclude(QueryParameters parameters, boolean ignoresCase) {
         List<String> all = parameters.texts("exclude");
         if (all.contains("") || all.size() > MAX_EXCLUDED) {
-            throw parameters.invalid("exclude", "can have " + MAX_EXCLUDED + " strings, and none may be empty");
+            throw parameters.invalid("exclude", "can have at most " + MAX_EXCLUDED + " strings, and none may be empty");
         }
         String id = all.stream()
                 .map(text -> "\nEXCLUDE " + text.length() + " " + text)
@@ -112,7 +112,7 @@ public final class RecordSearch implements RecordFilter {
             return new Clause(id, List.of(new SearchText(regex)), /* isWanted= */ true, regex.cost());
         } catch (IllegalArgumentException e) {
             throw parameters.invalid(
-                    "regex", "is wrong: " + String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
+                    "regex", "is not valid: " + String.valueOf(e.getMessage()).replaceFirst("\\.$", ""));
         }
     }
 

@@ -33,7 +33,7 @@ final class SearchRegex implements Predicate<Bytes> {
         }
         if (steps > MAX_STEPS) {
             throw new IllegalArgumentException(
-                    "it can have " + MAX_STEPS + " characters with all repetitions written out");
+                    "it can have at most " + MAX_STEPS + " characters when all repetitions are expanded");
         }
         // As in grep, ^ and $ stand for the ends of each line.
         this.pattern = Pattern.compile(text, Pattern.MULTILINE | (ignoresCase ? Pattern.CASE_INSENSITIVE : 0));

@@ -47,8 +47,8 @@ public final class SeekReport {
     public List<Move> moves(String topic) {
         if (skippedWithoutConsent > 0) {
             String reason = skippedWithoutConsent == 1
-                    ? "This seek skips 1 record that waits."
-                    : String.format(Locale.ROOT, "This seek skips %,d records that wait.", skippedWithoutConsent);
+                    ? "This seek skips 1 unprocessed record."
+                    : String.format(Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConsent);
             throw Consents.refusal(List.of(new ProblemData.Need(Consent.SKIP_RECORDS, reason)));
         }
         return effects.stream()

@@ -23,7 +23,7 @@ public record SeekRequest(
         boolean hasPosition = seek.partitionId().isPresent() || seek.offset().isPresent();
         if (timestampMs.isPresent() == hasPosition) {
             String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
-            throw invalid("timestamp", problem + ": give either a time, or partition_id and offset");
+            throw invalid("timestamp", problem + ". Specify either a time, or partition_id and offset");
         }
         boolean validateOnly = seek.validateOnly().orElse(false);
         SeekReport report = new SeekReport(timestampMs.isPresent(), validateOnly, seek.allow());

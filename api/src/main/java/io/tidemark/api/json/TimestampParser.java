@@ -19,8 +19,7 @@ import java.util.regex.Pattern;
 /** Parses timestamps in requests: epoch milliseconds, dates, and times with a UTC offset. No time is before 1970. */
 public final class TimestampParser {
     public static final String EXPECTED =
-            "give epoch milliseconds (0 or more), a date in UTC such as 2026-01-31, or an RFC 3339 time with a UTC offset,"
-                    + " such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
+            "use epoch milliseconds (0 or more), a date in UTC such as 2026-01-31, or an RFC 3339" + " time with a UTC offset, such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
 
     private static final Pattern TIME = Pattern.compile("(?<date>\\d{4}-\\d{2}-\\d{2})(?:[Tt ]"
             + "(?<time>\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?)(?:(?<=\\.\\d{9})\\d{1,21})?"
@@ -54,8 +53,7 @@ public final class TimestampParser {
     public static long requireMillis(long timestamp) {
         if (timestamp >= FIRST_SECONDS && timestamp < END_OF_SECONDS) {
             throw HttpErrorException.badRequest(
-                    "The time " + timestamp + " looks like seconds: give milliseconds, such as " + timestamp
-                            + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
+                    "The time " + timestamp + " looks like seconds. Use milliseconds, such as " + timestamp + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
         }
         doubt(Long.toString(timestamp)).ifPresent(doubt -> {
             throw HttpErrorException.badRequest(doubt);
@@ -112,8 +110,7 @@ public final class TimestampParser {
             long micros = isNanos ? number / 1_000 : number;
             return micros < FIRST_MICROS || micros >= END_OF_MICROS
                     ? Optional.empty()
-                    : Optional.of("The time " + text + " looks like " + (isNanos ? "nanoseconds" : "microseconds")
-                            + ": give milliseconds, such as " + micros / 1_000 + ".");
+                    : Optional.of("The time " + text + " looks like " + (isNanos ? "nanoseconds" : "microseconds") + ". Use milliseconds, such as " + micros / 1_000 + ".");
         });
     }
 
@@ -145,7 +142,7 @@ public final class TimestampParser {
             Optional<ZoneId> meant = offset == null ? zone : Optional.of(ZoneId.of(offset.toUpperCase(Locale.ROOT)));
             if (meant.isPresent() && meant.get().getRules().getTransition(time) != null) {
                 throw HttpErrorException.badRequest(
-                        "The clocks of " + meant.get() + " skip or repeat " + text + ". Add its UTC offset.");
+                        "In the time zone " + meant.get() + ", the time " + text + " is skipped or occurs twice. Add its UTC offset.");
             }
             return meant.map(in -> time.atZone(in).toInstant().toEpochMilli()).filter(millis -> millis >= 0);
         } catch (NumberFormatException | DateTimeException e) {

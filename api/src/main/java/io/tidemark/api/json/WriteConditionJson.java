@@ -26,19 +26,16 @@ public final class WriteConditionJson {
 
     private static final HttpError OTHER_TOPIC = new HttpError(
             40902,
-            "This request stored nothing: the topic has another id than the condition names. It was deleted and created again,"
-                    + " or the offsets are those of another topic. Read again.");
+            "This request stored nothing: the topic's id differs from the id in the condition." + " The topic was deleted and created again, or the offsets belong to another topic. Read again.");
 
     private static final HttpError BUSY = temporary(
             50302,
-            "This request stored nothing: other writes to the partition came first too often, or the time ran out. Send the"
-                    + " same request again.",
+            "This request stored nothing: it conflicted with other writes to the partition too" + " often, or it timed out. Send the same request again.",
             Optional.empty());
 
     private static final HttpError OUTCOME_UNKNOWN = temporary(
             50303,
-            "It is not known whether the records were stored. Send the same request with the same Idempotency-Key."
-                    + " Without such a key, status 412 can then be caused by these very records.",
+            "It is not known whether the records were stored." + " Send the same request with the same Idempotency-Key." + " Without that key, a retry can fail with status 412 because these records were already stored.",
             Optional.of(BatchAppendResult.OUTCOME_UNKNOWN));
 
     private WriteConditionJson() {}
@@ -51,8 +48,7 @@ public final class WriteConditionJson {
                 && records.stream().flatMap(record -> record.key().stream()).anyMatch(NewPayload::hasSchema)) {
             throw fields.invalid(
                     "scope",
-                    "cannot be key for a key with a schema, whose bytes change with its version. Use the scope"
-                            + " partition, or a key without a schema");
+                    "cannot be key if the key has a schema, because its bytes depend on the schema" + " version. Use the scope partition, or a key without a schema");
         }
         Map<Integer, Long> endOffsets = endOffsets(fields);
         Optional<Long> endOffset = fields.number("end_offset", 0, Long.MAX_VALUE);
@@ -83,7 +79,7 @@ public final class WriteConditionJson {
         try {
             return condition.text("topic_id").map(TopicId::parse);
         } catch (IllegalArgumentException e) {
-            throw condition.invalid("topic_id", "is not the id of a topic: send it as a read has given it");
+            throw condition.invalid("topic_id", "is not a valid topic id. Send the id that a read returned");
         }
     }
 
@@ -94,29 +90,24 @@ public final class WriteConditionJson {
         HttpError error = switch (unmet.reason()) {
             case CHANGED ->
                 new HttpError(
-                        41200, lead + " has a newer record at offset " + offset + ". Read again, and decide again.");
+                        41200, lead + " has a newer record at offset " + offset + ". Read the new records, and retry the write if it still applies.");
             case OPEN_TRANSACTION ->
                 temporary(
                         50301,
-                        lead + " has a record at offset " + offset + " that waits for the end of a transaction. Send"
-                                + " the same request again.",
+                        lead + " has a record at offset " + offset + " that is held back by an open transaction. Send the same request again.",
                         Optional.empty());
             case UNFINISHED ->
                 new HttpError(
                         40901,
-                        lead + " has too many newer records for one check. None below offset " + offset + " counts."
-                                + " Send the same entries with that offset.");
+                        lead + " has too many newer records to check in one request. No record below offset " + offset + " conflicts. Send the same entries with that offset.");
             case ABOVE_END ->
-                new HttpError(41601, lead + " ends at offset " + offset + ", below that of the condition. Read again.");
+                new HttpError(41601, lead + " ends at offset " + offset + ", which is below the condition's offset. Read again.");
             case DROPPED ->
                 new HttpError(41601, lead + " was restored to a time before the condition's offset. Read again.");
             case DELETED ->
                 new HttpError(
                         41602,
-                        lead + " begins at offset " + offset + ", above that of the condition. Nobody can know what"
-                                + " the deleted records were. Read again. If you accept that they do not count, give that"
-                                + " offset: --if-end " + offset + " in the command, and " + (offset - 1)
-                                + " in a client.");
+                        lead + " begins at offset " + offset + ", which is above the condition's offset, so the deleted records cannot be" + " checked. Read again. To ignore them, use that offset: --if-end " + offset + " in the CLI, and " + (offset - 1) + " in a client.");
         };
         return ApiReply.json(error.status(), error.toProblem().at(Optional.of(unmet.partition()), offset))
                 .with(error.headers());

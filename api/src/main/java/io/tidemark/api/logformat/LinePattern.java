@@ -63,8 +63,7 @@ final class LinePattern implements LogFormat {
         int end = pattern.indexOf('>', bracket);
         String name = pattern.substring(bracket + 1, Math.max(bracket + 1, end));
         if (!name.matches("[^\\s<\\\\*]*[^\\s<\\\\*.]|\\*json|\\*logfmt")) {
-            throw new IllegalArgumentException("the < at position " + (bracket + 1) + " of the pattern begins no"
-                    + " placeholder, such as <name>, <_>, <*json> or <*logfmt>. Write \\< for the character itself");
+            throw new IllegalArgumentException("the < at position " + (bracket + 1) + " of the pattern does not start a placeholder, such as <name>, <_>, <*json> or" + " <*logfmt>. Write \\< for the character itself");
         }
         return name;
     }
@@ -79,8 +78,7 @@ final class LinePattern implements LogFormat {
         if (pattern.startsWith("<", backslash + 1) || pattern.startsWith("\\", backslash + 1)) {
             return pattern.charAt(backslash + 1);
         }
-        throw new IllegalArgumentException("a pattern has only the escapes \\t, \\n, \\< and \\\\."
-                + " It is no regular expression, so other characters stand for themselves");
+        throw new IllegalArgumentException("a pattern supports only the escapes \\t, \\n, \\< and \\\\." + " It is not a regular expression, so all other characters match literally");
     }
 
     /** @param literals the text before each name, and that after the last one */

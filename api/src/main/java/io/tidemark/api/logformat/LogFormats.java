@@ -49,7 +49,7 @@ public final class LogFormats {
             throw new IllegalArgumentException("a query can have at most " + MAX_FORMATS + " formats");
         }
         if (typed.contains(NO_FIELDS) && typed.indexOf(NO_FIELDS) < typed.size() - 1) {
-            throw new IllegalArgumentException("none fits every line, so it must be the last format");
+            throw new IllegalArgumentException("none matches every line, so it must be the last format");
         }
         return typed.isEmpty() ? DEFAULT : new LogFormats(typed);
     }

@@ -97,7 +97,7 @@ final class OtlpJsonReader implements OtlpReader {
             case VARINT, FIXED32, FIXED64 ->
                 INTEGER.matcher(text).matches() ? NODES.numberNode(new BigInteger(text)) : decimalOrString(text);
             case DOUBLE -> decimalOrString(text);
-            case MESSAGE, MESSAGES -> throw new IllegalArgumentException(field + " is no scalar");
+            case MESSAGE, MESSAGES -> throw new IllegalArgumentException(field + " is not a scalar");
         };
     }
 

@@ -30,7 +30,7 @@ final class OtlpProtobufReader implements OtlpReader {
             if (field != null) {
                 handler.read(field);
             } else if (!input.skipField(tag)) {
-                throw new IOException("a group ends that has not begun");
+                throw new IOException("an end-group tag has no matching start-group tag");
             }
         }
     }
@@ -72,7 +72,7 @@ final class OtlpProtobufReader implements OtlpReader {
             case FIXED32 -> NODES.numberNode(Integer.toUnsignedLong(input.readFixed32()));
             case FIXED64 -> NODES.numberNode(new BigInteger(Long.toUnsignedString(input.readFixed64())));
             case DOUBLE -> NODES.numberNode(input.readDouble());
-            case MESSAGE, MESSAGES -> throw new IllegalArgumentException(field + " is no scalar");
+            case MESSAGE, MESSAGES -> throw new IllegalArgumentException(field + " is not a scalar");
         };
     }
 

@@ -53,8 +53,7 @@ record RegistryRequest(ApiRequest request) {
             return SchemaDefinition.LATEST;
         }
         return positive(text)
-                .orElseThrow(() -> SchemaError.BAD_VERSION.exception("The version is " + SchemaException.quoted(text)
-                        + ": give a number from 1 to " + Integer.MAX_VALUE + ", or \"latest\"."));
+                .orElseThrow(() -> SchemaError.BAD_VERSION.exception("The version is " + SchemaException.quoted(text) + ", but must be a number from 1 to " + Integer.MAX_VALUE + ", or \"latest\"."));
     }
 
     static Optional<Integer> positive(String text) {
@@ -83,7 +82,7 @@ record RegistryRequest(ApiRequest request) {
         List<String> keys = request.query().all("key");
         List<String> values = request.query().all("value");
         if (keys.size() != values.size()) {
-            throw HttpErrorException.badRequest("Give the parameter value once for each parameter key.");
+            throw HttpErrorException.badRequest("Specify the parameter value once for each parameter key.");
         }
         Map<String, String> properties = new HashMap<>();
         IntStream.range(0, keys.size()).forEach(i -> properties.put(keys.get(i), values.get(i)));
@@ -103,8 +102,7 @@ record RegistryRequest(ApiRequest request) {
         }
         for (String field : RULE_SETS) {
             if (body.path(field).valueStream().anyMatch(rules -> !rules.isEmpty())) {
-                throw SchemaError.RULE_SET.exception("The field " + field + " has rules, but this registry supports no"
-                        + " rule sets, and so no field encryption. Nothing was stored.");
+                throw SchemaError.RULE_SET.exception("The field " + field + " has rules, but this registry does not support rule sets or field encryption." + " Nothing was stored.");
             }
         }
         return body;
@@ -119,8 +117,6 @@ record RegistryRequest(ApiRequest request) {
         return Optional.of(EnumSet.allOf(choices).stream()
                 .filter(choice -> choice.name().equalsIgnoreCase(given))
                 .findFirst()
-                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(given)
-                        + ": give one of "
-                        + EnumSet.allOf(choices).stream().map(Enum::name).collect(joining(", ")) + ".")));
+                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(given) + ", but must be one of " + EnumSet.allOf(choices).stream().map(Enum::name).collect(joining(", ")) + ".")));
     }
 }

@@ -74,12 +74,11 @@ record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
         list.write('[');
         long sizeBytes = "[]".length();
         while (wanted.hasNext()) {
-            SchemaLimits.checkCpuTime("Ask for a part of the list, with the parameters offset and limit.");
+            SchemaLimits.checkCpuTime("Request a part of the list with the parameters offset and limit.");
             Bytes entry = Bytes.utf8((list.size() > 1 ? "," : "") + StrictJsonMapper.text(toJson.apply(wanted.next())));
             sizeBytes += GatewayResponse.sizeOf(entry);
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES) {
-                throw SchemaError.TOO_LARGE.exception("The list is too large for one answer: ask for a part of it,"
-                        + " with the parameters offset and limit.");
+                throw SchemaError.TOO_LARGE.exception("The list is too large for one response. Request a part of it with the parameters" + " offset and limit.");
             }
             list.writeBytes(entry.toByteArray());
         }

@@ -44,7 +44,7 @@ record CompiledPatterns(AnyOf any, List<String> paths, PathNode tree, int sizeBy
         long chars = patterns.stream().mapToLong(String::length).sum();
         if (chars > EventFilter.MAX_CHARS) {
             return refused(
-                    "The filters have " + chars + " characters together, the limit is " + EventFilter.MAX_CHARS + ".");
+                    "The filters have " + chars + " characters in total, the limit is " + EventFilter.MAX_CHARS + ".");
         }
         List<FilterCondition> conditions = new ArrayList<>();
         int stars = 0;
@@ -55,16 +55,16 @@ record CompiledPatterns(AnyOf any, List<String> paths, PathNode tree, int sizeBy
                 refuseWrapper(pattern);
                 stars += FilterCondition.stars(pattern);
                 if (stars > MAX_STARS) {
-                    return refused("The wildcards of the filters have more than " + MAX_STARS + " stars together.");
+                    return refused("The wildcards of the filters have more than " + MAX_STARS + " asterisks in total.");
                 }
                 operators += FilterCondition.operators(pattern);
                 if (operators > MAX_OPERATORS) {
                     return refused(
-                            "The filters have more than " + MAX_OPERATORS + " operators together, such as prefix.");
+                            "The filters have more than " + MAX_OPERATORS + " operators in total, such as prefix.");
                 }
                 conditions.add(onRecord(FilterCondition.of(pattern)));
             } catch (IllegalArgumentException | HttpErrorException e) {
-                return refused("Filter " + (conditions.size() + 1) + " is wrong: " + e.getMessage() + ".");
+                return refused("Filter " + (conditions.size() + 1) + " is not valid: " + e.getMessage() + ".");
             }
         }
         AnyOf any = new AnyOf(conditions);

@@ -51,12 +51,12 @@ public record Condition(String path, String operator, String typed) {
     /** @throws IllegalArgumentException if the text is no list of conditions; the message says what to write */
     public static AnyOf parse(String text) {
         if (text.length() > EventFilter.MAX_CHARS) {
-            throw new IllegalArgumentException("conditions can have " + EventFilter.MAX_CHARS + " characters");
+            throw new IllegalArgumentException("conditions can have at most " + EventFilter.MAX_CHARS + " characters");
         }
         List<MatchResult> found = TYPED.matcher(text).results().toList();
         if (found.isEmpty()) {
             throw new IllegalArgumentException(
-                    text + " is not a condition such as city=Oslo, city!=Oslo or" + " \"user.age>=18\"");
+                    text + " is not a condition such as city=Oslo, city!=Oslo or \"user.age>=18\"");
         }
         List<List<Condition>> alternatives = new ArrayList<>();
         alternatives.add(new ArrayList<>());
@@ -75,12 +75,12 @@ public record Condition(String path, String operator, String typed) {
     private static void checkInAlternative(MatchResult typed) {
         if (of(typed).isKey()) {
             throw new IllegalArgumentException(
-                    "key= cannot be in an alternative. For several keys, read once for each");
+                    "key= cannot be combined with \"or\". For several keys, read once for each");
         }
         if (typed.group(1).replaceAll("\\([^()]*\\)", "").contains("(")
                 && !typed.group(1).startsWith("\"")) {
             throw new IllegalArgumentException(
-                    "conditions have no parentheses. \"and\" binds tighter than \"or\": write a=1 and c=3 or b=2 and c=3");
+                    "conditions do not support parentheses. \"and\" binds tighter than \"or\":" + " write a=1 and c=3 or b=2 and c=3");
         }
     }
 
@@ -90,7 +90,7 @@ public record Condition(String path, String operator, String typed) {
         Condition condition =
                 new Condition(textOf(name), operator, typed.group(3).strip());
         if (!name.startsWith("\"") && INDEX.matcher(name).find()) {
-            throw new IllegalArgumentException(name + " has an index. Leave it out: any element of an array can match");
+            throw new IllegalArgumentException(name + " has an array index. Remove it: a condition matches any element of an array");
         }
         if (condition.operator().matches("[<>]=?")
                 && !condition.value().isNumber()
@@ -114,19 +114,16 @@ public record Condition(String path, String operator, String typed) {
             rest = MEDIA_PARAMETER.matcher(rest).replaceAll("");
         }
         if (LOOKS_LIKE_SYNTAX.matcher(rest).matches()) {
-            throw new IllegalArgumentException("is unclear: for " + path + ", the value is " + typed
-                    + ". Write \"and\" or \"or\" between conditions, one of = != < <= > >= in each, and only double quotes"
-                    + " around a value. If you mean this text, write " + literal);
+            throw new IllegalArgumentException(with(operator, typed) + " is ambiguous. As written, the value is " + typed
+                    + ". Put \"and\" or \"or\" between conditions, use one of = != < <= > >= in each, and enclose values"
+                    + " only in double quotes. If you mean this text, write " + literal);
         }
         Matcher joint = AND_OR.matcher(typed);
         if (joint.find()) {
             // "Not Oslo or Bergen" means neither of them.
             String each = joint.replaceAll(word -> Matcher.quoteReplacement(
                     " " + (operator.equals("!=") ? "and" : word.group(1)) + " " + with(operator, "")));
-            throw new IllegalArgumentException(with(operator, typed) + " has two readings. For several values, "
-                    + (isKey() ? "read once for each key" : "write " + with(operator, each))
-                    + ". For one value, write " + literal
-                    + (isLast ? "" : ". A name with \"and\" or \"or\" needs double quotes too"));
+            throw new IllegalArgumentException(with(operator, typed) + " is ambiguous. For several values, " + (isKey() ? "read once for each key" : "write " + with(operator, each)) + ". For one value, write " + literal + (isLast ? "" : ". A name with \"and\" or \"or\" needs double quotes too"));
         }
     }
 

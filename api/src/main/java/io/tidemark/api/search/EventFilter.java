@@ -40,7 +40,7 @@ public final class EventFilter implements RecordFilter {
     private static ResultOrError<CompiledPatterns> compile(List<String> patterns) {
         return CompiledPatterns.of(patterns)
                 .then(compiled -> compiled.any().compares()
-                        ? CompiledPatterns.refused("Only a read has the operator compare. A subscription has numeric.")
+                        ? CompiledPatterns.refused("Only reads support the operator compare. In a subscription, use numeric.")
                         : ResultOrError.of(compiled));
     }
 

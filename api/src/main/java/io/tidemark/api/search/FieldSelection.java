@@ -48,7 +48,7 @@ public final class FieldSelection {
         if (names.size() > MAX_FIELDS + 1
                 || names.stream().anyMatch(name -> name.isEmpty() || name.length() > MAX_NAME_CHARS)) {
             throw new IllegalArgumentException(
-                    "can have " + MAX_FIELDS + " names, each with 1 to " + MAX_NAME_CHARS + " characters");
+                    "can have at most " + MAX_FIELDS + " names, each with 1 to " + MAX_NAME_CHARS + " characters");
         }
         names.stream()
                 .filter(name -> !name.equals(ALL_LEAVES))

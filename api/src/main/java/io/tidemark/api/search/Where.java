@@ -24,12 +24,12 @@ public record Where(
     public void check(boolean hasDecimalComma) {
         if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
             throw new IllegalArgumentException(
-                    "ignoring the case goes neither with != nor with key=. Leave it out, and name each spelling");
+                    "a case-insensitive search does not support != or key=." + " Use a case-sensitive search, and list each spelling");
         }
         if (hasDecimalComma
                 && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
             throw new IllegalArgumentException(
-                    "in a condition, a point is always the decimal mark. Write thousands as 1200, and a fraction as 1.2 or 1.2000");
+                    "in a condition, a point is always the decimal separator." + " Write thousands as 1200, and a fraction as 1.2 or 1.2000");
         }
         // Each lower bound joins each upper one, and each pattern is nested in the next. So both grow fast.
         if (conditions()

@@ -193,7 +193,7 @@ class HttpSubscriberInvokerIT {
             assertThat(impatient.call(url(), RECORDS))
                     .isInstanceOfSatisfying(
                             Answer.Failed.class,
-                            failed -> assertThat(failed.error()).startsWith("no answer within"));
+                            failed -> assertThat(failed.error()).startsWith("no response within"));
         }
     }
 
@@ -372,8 +372,8 @@ class HttpSubscriberInvokerIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            200 | Content-Encoding: gzip                 | x  | HTTP status 200 with Content-Encoding gzip; send the answer uncompressed
-            500 | content-encoding: br                   | x  | HTTP status 500 with Content-Encoding br; send the answer uncompressed
+            200 | Content-Encoding: gzip                 | x  | HTTP status 200 with Content-Encoding gzip; send the response uncompressed
+            500 | content-encoding: br                   | x  | HTTP status 500 with Content-Encoding br; send the response uncompressed
             200 | Content-Encoding: Identity             | x  |
             200 | Content-Encoding: gzip                 | '' |
             307 | Location: https://a:pw@b.test/in/?k=v  | '' | HTTP status 307 to https://b.test/in/

@@ -31,7 +31,7 @@ class SubscriberInvocationConfigTest {
     @Test
     void emptyAllowListForbidsDeliveryToAnyLambda() {
         assertThat(SubscriberInvocationConfig.onlyListed(List.of()).apply(BILLING))
-                .hasValueSatisfying(reason -> assertThat(reason).contains("may call no functions"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains("is not allowed to call any function"));
     }
 
     @ParameterizedTest

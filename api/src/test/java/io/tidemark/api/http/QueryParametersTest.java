@@ -47,7 +47,7 @@ class QueryParametersTest {
     @ValueSource(strings = {"-1", "6", "", "1.0", "1e0", "+1", " 1", "0x1", "٣", "9223372036854775808"})
     void invalidNumberInQueryIsRejected(String text) {
         QueryParameters query = QueryParameters.parse("n=" + text, ALLOWED);
-        assertThatThrownBy(() -> query.number("n", 0, 5)).hasMessageContaining("give a whole number from 0 to 5");
+        assertThatThrownBy(() -> query.number("n", 0, 5)).hasMessageContaining("must be a whole number from 0 to 5");
     }
 
     @ParameterizedTest
@@ -60,7 +60,7 @@ class QueryParametersTest {
     @Test
     void errorForInvalidQueryParameterListsTheAllowedValues() {
         QueryParameters query = QueryParameters.parse("n=c", ALLOWED);
-        assertThatThrownBy(() -> query.choice("n", Map.of("b", 2, "a", 1))).hasMessageContaining("give one of a, b.");
+        assertThatThrownBy(() -> query.choice("n", Map.of("b", 2, "a", 1))).hasMessageContaining("must be one of a, b.");
     }
 
     @Test

@@ -202,9 +202,9 @@ class LogFormatsTest {
         <a><b>           | needs some text between <a> and <b>
         <a               | the < at position 1
         a < b <c>        | the < at position 3
-        <*xml>           | begins no placeholder
+        <*xml>           | does not start a placeholder
         <*json> <a>      | must come last
-        <a>\\d+          | It is no regular expression
+        <a>\\d+          | It is not a regular expression
         <a>\\            | only the escapes
         """)
     void wrongFormatIsRefusedWithAdvice(String format, String advice) {

@@ -174,7 +174,7 @@ final class EventFilterTest {
         {'headers':['shop']}                    | headers must be an object
         """)
     void wrongPatternIsRefusedWithItsPlace(String pattern, String reason) {
-        assertThat(refusal(PAID, pattern)).startsWith("Filter 2 is wrong: " + reason);
+        assertThat(refusal(PAID, pattern)).startsWith("Filter 2 is not valid: " + reason);
     }
 
     @Test
@@ -183,7 +183,7 @@ final class EventFilterTest {
                 .contains("the limit is 10");
         assertThat(refusal("{'key':['" + "k".repeat(4_096) + "']}")).contains("the limit is 4096");
         assertThat(refusal("{'key':[{'anything-but':{'wildcard':['" + "*a".repeat(11) + "']}}]}"))
-                .contains("more than 10 stars");
+                .contains("more than 10 asterisks");
         assertThat(refusal("{'key':[{'wildcard':'*" + "a".repeat(4_000) + "b'}]}"))
                 .contains("too complex");
         assertThat(refusal("{'$or':[{'key':[1]},{'key':[" + "{'prefix':'a'},".repeat(33) + "1]}]}"))

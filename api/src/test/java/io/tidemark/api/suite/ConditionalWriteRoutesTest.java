@@ -195,7 +195,7 @@ abstract class ConditionalWriteRoutesTest {
                 ANN + " | {'scope':'key','end_offsets':[]} | is empty",
                 ANN + " | {'scope':'key','end_offset':-1} | not a whole number from 0",
                 ANN + " | {'scope':'key','end_offset':0,'offset':0} | unknown field",
-                ANN + " | {'scope':'key','end_offset':0,'topic_id':'x'} | not the id of a topic",
+                ANN + " | {'scope':'key','end_offset':0,'topic_id':'x'} | not a valid topic id",
                 ANN + " | {'scope':'key','end_offsets':[{'partition_id':0}]} | offset is missing",
                 ANN + " | {'scope':'key','end_offsets':[{'partition_id':1,'offset':0}]} | no offset for it",
                 ANN + " | {'scope':'key','end_offsets':[{'partition_id':0,'offset':0},{'partition_id':0,'offset':1}]}"
@@ -209,7 +209,7 @@ abstract class ConditionalWriteRoutesTest {
                 "{'id':'a','partition_id':0} | {'scope':'key','end_offset':0} | each record needs a key",
                 "{'id':'a'} | {'scope':'partition','end_offset':0} | needs a key or a partition",
                 "{'id':'a','key':{'type':'AVRO','schema':'{\\'type\\':\\'int\\'}','data':1}}"
-                        + " | {'scope':'key','end_offset':0} | a key with a schema"
+                        + " | {'scope':'key','end_offset':0} | the key has a schema"
             })
     void requestThatCannotBeRightGets400(String entries, String condition, String reason) {
         HttpAnswer answer = api.post(ORDERS + "/records:batch", body(entries, condition));

@@ -139,9 +139,9 @@ abstract class ConsentTest {
 
         assertThat(refused.json().path("message").asText())
                 .isEqualTo("Changing cleanup.policy from delete to compact,delete can delete all records without a key,"
-                        + " and each record but the newest of its key. Changing retention.ms from unlimited to"
-                        + " 30 milliseconds can delete records. To agree, add"
-                        + " other_cleanup_policy and lower_retention to the list allow.");
+                        + " and all but the newest record of each key. Changing retention.ms from unlimited to"
+                        + " 30 milliseconds can delete records. To confirm, add"
+                        + " other_cleanup_policy and lower_retention to the list \"allow\".");
         assertThat(needs(refused)).containsExactly("other_cleanup_policy", "lower_retention");
     }
 

@@ -98,7 +98,7 @@ abstract class ErasureRoutesTest {
             {'backups':false}                                       | 400 | either
             {'backups':true,'origins':['a']}                        | 400 | origins needs table
             {'partition_id':0,'origins':['a']}                      | 400 | origins needs table
-            {'table':true,'origins':['']}                           | 400 | name of a topic
+            {'table':true,'origins':['']}                           | 400 | not a valid topic name
             {'partition_id':0}                                      | 400 | key
             {'partition_id':0,'key':'ann'}                          | 400 | key
             {'partition_id':0,'key':{'type':'STRING'}}              | 400 | needs data
@@ -120,12 +120,12 @@ abstract class ErasureRoutesTest {
         post("/configs:alter", "{'data':[{'name':'tidemark.table.enable','value':'true'}]}");
         TableRegistry tables = api.tidemark().tables();
         StoredTable table = tables.jobs().get(0).table();
-        assertRefused(post("/keys:erase", body), 400, "No run that can erase rows", "tables.s3_key");
+        assertRefused(post("/keys:erase", body), 400, "not been processed yet by a run that supports erasure", "tables.s3_key");
         tables.report(table, table.progress().withError("Glue has denied it"));
         assertRefused(post("/keys:erase", body), 400, "Glue has denied it");
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));
 
-        assertRefused(post("/keys:erase", body), 400, "keeps the rows", "The tag x");
+        assertRefused(post("/keys:erase", body), 400, "rows have not been erased", "The tag x");
 
         assertThat(tables.removals(table))
                 .singleElement()

@@ -245,15 +245,15 @@ abstract class FetchHandlerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''                            | Give either the query parameter offset",
-                "offset=0&from=0               | Give either the query parameter offset",
+                "''                            | Specify either the query parameter offset",
+                "offset=0&from=0               | Specify either the query parameter offset",
                 "from=yesterday                | from is not a time",
                 "limit=0&offset=0              | from 1 to 2147483647",
                 "offset=-1                     | from 0 to 9223372036854775807",
                 "offset=0&max_bytes=2147483648 | from 0 to 2147483647",
                 "offset=0&max_wait_ms=20001    | from 0 to 20000",
-                "offset=0&key_format=avro      | give one of auto, binary, json, string",
-                "offset=0&isolation_level=x    | give one of read_committed, read_uncommitted",
+                "offset=0&key_format=avro      | must be one of auto, binary, json, string",
+                "offset=0&isolation_level=x    | must be one of read_committed, read_uncommitted",
             })
     void fetchWithInvalidQueryReturnsAnErrorWithTheReason(String query, String message) {
         HttpAnswer rejected = api.get(RECORDS + "?" + query);

@@ -127,8 +127,8 @@ abstract class FindRecordsTest {
                 .path("next_page_token")
                 .asText();
 
-        assertThat(read("{'exact_key':'o-17'}").text()).contains("exact_key is not base64");
-        assertThat(read("{'exact_key':'" + "A".repeat(24_000) + "'}").text()).contains("can have 16384 bytes");
+        assertThat(read("{'exact_key':'o-17'}").text()).contains("exact_key is not valid base64");
+        assertThat(read("{'exact_key':'" + "A".repeat(24_000) + "'}").text()).contains("can have at most 16384 bytes");
         assertThat(read("{'exact_key':'dGVh','page_token':'" + token + "'}").status())
                 .isEqualTo(400);
     }
@@ -206,12 +206,12 @@ abstract class FindRecordsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        {'where':'Oslo'}                                | where is wrong: Oslo is not a condition
+        {'where':'Oslo'}                                | where is not valid: Oslo is not a condition
         {'where':'a=1 && b=2'}                          | between conditions
-        {'where':'a=1 or key=2'}                        | key= cannot be in an alternative
-        {'where':'a!=b','where_ignore_case':true}       | goes neither with != nor with key=
-        {'where_ignore_case':true}                      | where_ignore_case needs where
-        {'where':'a>1.200','decimal_mark':'comma'}      | a point is always the decimal mark
+        {'where':'a=1 or key=2'}                        | key= cannot be combined with
+        {'where':'a!=b','where_ignore_case':true}       | does not support != or key=
+        {'where_ignore_case':true}                      | where_ignore_case requires where
+        {'where':'a>1.200','decimal_mark':'comma'}      | a point is always the decimal separator
         """)
     void unclearConditionIsRefused(String body, String reason) {
         assertThat(read(body).status()).isEqualTo(400);
@@ -222,7 +222,7 @@ abstract class FindRecordsTest {
     void conditionsThatWouldMakeHugePatternsAreRefused() {
         assertThat(read("{'where':'" + "a>1 and a<9 and ".repeat(200) + "b=1'}").text())
                 .contains("too many conditions");
-        assertThat(read("{'where':'a=" + "x".repeat(5_000) + "'}").text()).contains("can have 4096 characters");
+        assertThat(read("{'where':'a=" + "x".repeat(5_000) + "'}").text()).contains("can have at most 4096 characters");
     }
 
     @Test
@@ -345,13 +345,13 @@ abstract class FindRecordsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        {'order':'newest','follow':true}        | follow needs another order
+        {'order':'newest','follow':true}        | follow cannot be combined with order=newest
         {'filters':{'value':['a']}}             | filters is not a list of patterns in JSON, such as
         {'filters':'[{'}                        | filters is not a list of patterns in JSON, such as
         {'filters':[{'city':['Oslo']}]}         | a record has only key, value, headers
-        {'filters':[1]}                         | Filter 1 is wrong
+        {'filters':[1]}                         | Filter 1 is not valid
         {'key':{'id':1}}                        | key is not a string
-        {'max_wait_ms':1}                       | max_wait_ms needs follow=true
+        {'max_wait_ms':1}                       | max_wait_ms requires follow=true
         {'max_wait_ms':20001,'follow':true}     | from 0 to 20000
         """)
     void badSearchIsRefusedWithAHint(String body, String hint) {

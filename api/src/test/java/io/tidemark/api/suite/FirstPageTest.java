@@ -114,11 +114,11 @@ abstract class FirstPageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                3               | pairs of a partition and an offset
-                0:-1            | pairs of a partition and an offset
-                0:1,            | pairs of a partition and an offset
+                3               | partition:offset pairs
+                0:-1            | partition:offset pairs
+                0:1,            | partition:offset pairs
                 0:1,0:2         | partition 0 twice
-                0:1&follow=true | give only one of them
+                0:1&follow=true | cannot be combined with end_offsets
                 """)
     void invalidEndOffsetsAreRejected(String value, String message) {
         assertThat(api.get(RECORDS + "?end_offsets=" + value)

@@ -74,7 +74,7 @@ abstract class HttpApiTest {
         HttpAnswer answer = api.send("GET", FETCH, Map.of("accept", "text/html"), "");
         assertThat(answer.status()).isEqualTo(406);
         assertThat(answer.json().path("message").textValue())
-                .isEqualTo("The answer can only be application/json or application/octet-stream.");
+                .isEqualTo("The response is only available as application/json or application/octet-stream.");
     }
 
     @Test

@@ -278,10 +278,10 @@ abstract class LogSearchTest {
         city!=Oslo OR Bergen       ~ write city!=Oslo and city!=Bergen
         tags=a and b and n=1       ~ write tags=a and tags=b
         key=a or b                 ~ read once for each key
-        url=/a?b=1, status=500     ~ is unclear
-        url=/a?b=1&&status=500     ~ is unclear
-        type=text/html; status=500 ~ is unclear
-        a=1; charset=utf-8         ~ is unclear
+        url=/a?b=1, status=500     ~ is ambiguous
+        url=/a?b=1&&status=500     ~ is ambiguous
+        type=text/html; status=500 ~ is ambiguous
+        a=1; charset=utf-8         ~ is ambiguous
         """)
     void valueWithTwoReadingsIsRefusedByName(String where, String advice) {
         JsonNode error = read("'where':'" + where + "'").json();
@@ -307,8 +307,8 @@ abstract class LogSearchTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
-        'parse':'nginx'           ~ parse is wrong
-        'regex':'(a'              ~ regex is wrong: missing closing )
+        'parse':'nginx'           ~ parse is not valid
+        'regex':'(a'              ~ regex is not valid: missing closing )
         'regex':'(?=a)'           ~ RE2 has no lookahead
         'regex':'(a{900}){900}'   ~ too large
         'regex':''                ~ regex is empty

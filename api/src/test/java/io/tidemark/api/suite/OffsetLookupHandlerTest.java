@@ -63,14 +63,14 @@ abstract class OffsetLookupHandlerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "none                          | give one of earliest, earliest_and_latest",
-                "timestamp                     | timestamp is missing: give epoch milliseconds",
+                "none                          | must be one of earliest, earliest_and_latest",
+                "timestamp                     | timestamp is missing: use epoch milliseconds",
                 "timestamp&timestamp=-1        | timestamp is not a time",
-                "timestamp&timestamp=1779235200 | looks like seconds: give milliseconds",
+                "timestamp&timestamp=1779235200 | looks like seconds. Use milliseconds",
                 "timestamp&timestamp=          | timestamp is not a time",
                 "latest&timestamp=1            | is only allowed with offset_type=timestamp",
-                "latest&isolation_level=x      | give one of read_committed, read_uncommitted",
-                "latest&include_timestamps=yes | give one of false, true",
+                "latest&isolation_level=x      | must be one of read_committed, read_uncommitted",
+                "latest&include_timestamps=yes | must be one of false, true",
                 "latest&offset_type=latest     | given more than once",
                 "latest&leader_epoch=1         | \"leader_epoch\" is unknown here: allowed are offset_type, timestamp",
             })
@@ -84,7 +84,7 @@ abstract class OffsetLookupHandlerTest {
     void lookupWithoutTheOffsetTypeParameterIsRejected() {
         HttpAnswer rejected = api.get(TOPICS + "/orders/partitions/1/offset");
         assertThat(rejected.json().path("message").textValue())
-                .isEqualTo("The query parameter offset_type is missing: give one of earliest, earliest_and_latest,"
+                .isEqualTo("The query parameter offset_type is missing: specify one of earliest, earliest_and_latest,"
                         + " earliest_local, earliest_pending_upload, latest, latest_tiered, max_timestamp, timestamp.");
     }
 
@@ -95,7 +95,7 @@ abstract class OffsetLookupHandlerTest {
 
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue())
-                .contains("looks like seconds: give milliseconds, such as 1779235200000");
+                .contains("looks like seconds. Use milliseconds, such as 1779235200000");
     }
 
     @Test

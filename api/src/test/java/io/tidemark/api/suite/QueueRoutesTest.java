@@ -377,7 +377,7 @@ abstract class QueueRoutesTest {
         queue.receive("{'limit':1}");
         queue.acknowledge(entry(queue.receive("{}"), "ACCEPT"));
 
-        assertRefused(queue.send("POST", ":seek", "{'timestamp':'3000'}"), 400, "skips 1 record that waits");
+        assertRefused(queue.send("POST", ":seek", "{'timestamp':'3000'}"), 400, "skips 1 unprocessed record");
         JsonNode move = ok(queue.send("POST", ":seek", "{'timestamp':'3000','validate_only':true}"))
                 .at("/moves/0");
 

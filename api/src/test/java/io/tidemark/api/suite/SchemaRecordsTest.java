@@ -173,11 +173,11 @@ abstract class SchemaRecordsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'type':'AVRO','data':{'id':1,'typo':2} | 40000 | data does not fit schema 1: $.typo: the record Order has no such field",
-                "'type':'AVRO','data':{'id':1.5} | 40000 | data does not fit schema 1: $.id: expected a 64-bit integer",
+                "'type':'AVRO','data':{'id':1,'typo':2} | 40000 | data does not match schema 1: $.typo: the record Order has no such field",
+                "'type':'AVRO','data':{'id':1.5} | 40000 | data does not match schema 1: $.id: expected a 64-bit integer",
                 "'type':'PROTOBUF','data':{} | 40000 | type must be AVRO",
                 "'type':'JSON','schema_id':1,'data':{} | 40000 | schema_id is only for the types",
-                "'schema_id':1,'schema_version':1,'data':{} | 40000 | schema, schema_id and schema_version exclude each other",
+                "'schema_id':1,'schema_version':1,'data':{} | 40000 | schema, schema_id and schema_version are mutually exclusive",
                 "'schema':'{}','data':{} | 40000 | type is missing",
                 "'subject':'none','data':{} | 40401 | There is no subject",
                 "'schema_version':2,'data':{} | 40402 | The subject",
@@ -264,7 +264,7 @@ abstract class SchemaRecordsTest {
                 List.of(RECORDS + "?page_token=" + page.path("next_page_token").asText(), FETCH.replace("=0", "=1"))) {
             JsonNode record = api.get(path).json().at("/data/0");
             assertThat(record.at("/decoded_key/data").size()).isEqualTo(35);
-            assertThat(record.at("/decoded_value/error").asText()).endsWith("too large for an answer");
+            assertThat(record.at("/decoded_value/error").asText()).endsWith("too large for a response");
         }
     }
 

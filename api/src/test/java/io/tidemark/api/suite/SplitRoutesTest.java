@@ -118,9 +118,9 @@ abstract class SplitRoutesTest {
     @CsvSource(delimiter = '|', textBlock = """
         /records?split_bytes=0                               | split_bytes
         /records?max_bytes=0                                 | max_bytes
-        /records?split_bytes=1&follow=true&page_token=latest | page_token=latest has none
+        /records?split_bytes=1&follow=true&page_token=latest | cannot be combined with page_token=latest
         /records?split_bytes=1&page_token=abc                | is damaged
-        /histogram?limit=5                                   | needs split_bytes
+        /histogram?limit=5                                   | requires split_bytes
         """)
     void wrongParameterIsRefusedByName(String target, String reason) {
         HttpAnswer answer = api.get(TOPIC + target);

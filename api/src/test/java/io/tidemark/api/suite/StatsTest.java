@@ -365,25 +365,25 @@ abstract class StatsTest {
         'stats':{'results':['sum']}             | is not a JSON object
         'stats':{'results':[{'min':'a','max':'a'}]} | one kind in each object
         'stats':{'results':[{'sum':null}]}      | needs names of 1 to 200 characters
-        'stats':{'results':[{'sum':'a'}],'digits':3} | rounds only the tallies
+        'stats':{'results':[{'sum':'a'}],'digits':3} | applies only to percentiles
         'stats':{'results':[{'tally':'a'}],'digits':0} | from 1 to 17
-        'stats':{'by':'999ms','results':[]}     | from one second to below a day
-        'stats':{'by':'2d','results':[]}        | from one second to below a day
+        'stats':{'by':'999ms','results':[]}     | at least one second and less than a day
+        'stats':{'by':'2d','results':[]}        | at least one second and less than a day
         'stats':{'by':'5M','results':[]}        | such as 10s, 5m
         'stats':[]                              | stats is not a JSON object
-        'stats':'count'                         | stats is not JSON: give an object such as
+        'stats':'count'                         | stats is not JSON. Specify an object such as
         'stats':{'by':'day','results':[]},'to':'2026-10-25 12:00' | to is not a time
-        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-10-25 02:30' | The clocks of Europe/Oslo skip or repeat
-        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-03-29 02:30' | The clocks of Europe/Oslo skip or repeat
+        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-10-25 02:30' | In the time zone Europe/Oslo, the time
+        'stats':{'zone':'Europe/Oslo','results':[]},'to':'2026-03-29 02:30' | In the time zone Europe/Oslo, the time
         'stats':{'by':'decade','results':[]}                 | must be minute, hour, day
-        'stats':{'by':'day','zone':'Mars','results':[]}      | zone is not known
+        'stats':{'by':'day','zone':'Mars','results':[]}      | zone is not a known time zone
         'stats':{'group_by':'a','results':[]}                | group_by is not an array
         'stats':{'results':[{'sum':''}]}                | needs names of 1 to 200 characters
         'stats':{'results':[{'last':'a.....................z'}]} | at most 20 dots
         'stats':{'group_by':[1,2,3,4,5,6,7,8,9,10,11],'results':[]} | the limit is 10
-        'stats':{'results':[]},'limit':5                    | leave out follow, max_wait_ms and limit
-        'stats':{'results':[]},'follow':true                | leave out follow
-        'stats':{'results':[]},'max_wait_ms':5              | leave out follow
+        'stats':{'results':[]},'limit':5                    | cannot be combined with follow, max_wait_ms or limit
+        'stats':{'results':[]},'follow':true                | cannot be combined with follow
+        'stats':{'results':[]},'max_wait_ms':5              | cannot be combined with follow
         """)
     void badQuestionIsRefusedWithAHint(String fields, String hint) {
         HttpAnswer answer = send(fields);
@@ -556,7 +556,7 @@ abstract class StatsTest {
 
         assertThat(api.send("POST", TOPIC + "/records:read", headers, json("{'stats':{'results':[]}}"))
                         .text())
-                .contains("accept JSON");
+                .contains("requires a JSON response");
     }
 
     private static int carriedBytes(JsonNode page) {

@@ -166,7 +166,7 @@ abstract class SubscriptionRoutesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
         "filters":{"key":["k"]}                | filters is not an array
-        "filters":[{"value":{"type":"paid"}}]  | Filter 1 is wrong: value: type: it must be an object, or a list
+        "filters":[{"value":{"type":"paid"}}]  | Filter 1 is not valid: value: type: it must be an object, or a list
         "filters":[{"key":["\\ud800"]}]        | unpaired surrogate
         "batch_window_ms":300001               | must be 0 to 300000 ms
         "batch_window_ms":-1                   | must be 0 to 300000 ms
@@ -324,8 +324,8 @@ abstract class SubscriptionRoutesTest {
         {"from":5,"to":5}                  | must be after from
         {"from":5,"where":"Oslo"}          | is not a condition
         {"from":5,"where":""}              | is not a condition
-        {"from":5,"filters":[{"city":[1]}]} | Filter 1 is wrong
-        {"from":5,"regex":"("}             | regex is wrong
+        {"from":5,"filters":[{"city":[1]}]} | Filter 1 is not valid
+        {"from":5,"regex":"("}             | regex is not valid
         {"from":5,"exclude":["a",""]}      | none may be empty
         {"from":5,"partition":0}           | partition
         """)

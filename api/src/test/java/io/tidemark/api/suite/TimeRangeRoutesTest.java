@@ -101,7 +101,7 @@ abstract class TimeRangeRoutesTest {
         JsonNode answer = api.get(TOPIC + "/records?ignore_case=true&contains=" + "a".repeat(1_001))
                 .json();
 
-        assertThat(answer.path("message").asText()).contains("can have 1000 bytes with ignore_case");
+        assertThat(answer.path("message").asText()).contains("can have at most 1000 bytes with ignore_case");
     }
 
     @Test
@@ -243,14 +243,14 @@ abstract class TimeRangeRoutesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         records?from=1779292800             | 400 | looks like seconds
-        records?from=1779292800000000       | 400 | microseconds: give milliseconds, such as 1779292800000.
-        histogram?to=1779292800000000000    | 400 | nanoseconds: give milliseconds, such as 1779292800000.
+        records?from=1779292800000000       | 400 | microseconds. Use milliseconds, such as 1779292800000.
+        histogram?to=1779292800000000000    | 400 | nanoseconds. Use milliseconds, such as 1779292800000.
         records?from=20260520               | 400 | Write a date as 2026-05-20
         records?to=20260520160000           | 400 | Write a date as 2026-05-20
         records?from=2026-05-20T16:00:00    | 400 | with a UTC offset
         histogram?from=5&to=4               | 400 | ends before it begins
         histogram?by=era                    | 400 | minute, hour, day, week, month, year, or a duration
-        histogram?by=day&buckets=3          | 400 | leave out buckets
+        histogram?by=day&buckets=3          | 400 | cannot be combined with buckets
         histogram?by=day&zone=Mars          | 400 | such as Europe/Berlin
         histogram?by=day&to=2026-05-20      | 400 | Choose a larger unit
         histogram?buckets=0                 | 400 | from 1 to 1000

@@ -168,7 +168,7 @@ abstract class TypedFiltersTest {
 
         assertThat(read("{'price':[{'numeric':['>',10]}]}")).isEmpty();
         assertThat(read("{'price':[{'compare':['>',10]}]}")).isEqualTo("0");
-        assertThat(subscribe("{'a':{'price':[{'compare':['>',10]}]}}").text()).contains("Only a read has");
+        assertThat(subscribe("{'a':{'price':[{'compare':['>',10]}]}}").text()).contains("Only reads support");
     }
 
     @ParameterizedTest

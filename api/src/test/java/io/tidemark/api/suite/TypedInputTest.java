@@ -124,7 +124,7 @@ abstract class TypedInputTest {
                 .json();
 
         assertThat(report.path("error_code").asText()).startsWith("400");
-        assertThat(report.path("message").asText()).contains("headers[0]", "field text");
+        assertThat(report.path("message").asText()).contains("headers[0]", "use the field \"text\"");
     }
 
     @Test

@@ -79,7 +79,7 @@ public final class AwsBill implements Callable<Integer> {
                 || capacityPercent.orElse(1) < 1
                 || serverCounts.stream().anyMatch(count -> count < 1)
                 || intervalsMs.stream().anyMatch(interval -> interval < 0)) {
-            throw refusal("an interval and a ceiling must be at least 0, and each other number at least 1");
+            throw refusal("the interval and the cap must be at least 0, and all other numbers at least 1");
         }
         Executor threads = Executors.newFixedThreadPool(jobs);
         List<Runnable> reports = new ArrayList<>();

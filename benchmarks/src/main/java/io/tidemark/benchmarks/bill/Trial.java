@@ -174,7 +174,7 @@ final class Trial implements AutoCloseable {
                     () -> time.instant().plus(setup.earlierStream()).plus(warmUp()));
             if (plannedStart.isPresent()
                     && time.instant().plus(warmUp()).minus(interval).isAfter(start)) {
-                doubts.add("the producers have started too late");
+                doubts.add("the producers started too late");
             }
             time.sleepUntil(start);
             Result result = measure();
@@ -232,7 +232,7 @@ final class Trial implements AutoCloseable {
         long endRealNanos = System.nanoTime() + REAL_PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - endRealNanos > 0) {
-                throw new IllegalStateException("waited in vain until " + what + ": " + tally.counts());
+                throw new IllegalStateException("timed out waiting until " + what + ": " + tally.counts());
             }
             tally.counts();
             Thread.sleep(50);

@@ -133,7 +133,7 @@ class CommandLoginIT {
         runAs(ADMIN, "write orders {\"n\":2.5}");
 
         assertThat(runAs("analyst", "stats orders --where n>0 --sum n")).isEqualTo("{\"sum_n\":2.5}\n");
-        assertThat(runAs("alice", "stats orders")).contains("lacks the permission READ");
+        assertThat(runAs("alice", "stats orders")).contains("does not have the READ permission");
     }
 
     @Test
@@ -225,7 +225,7 @@ class CommandLoginIT {
         ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
 
         assertThatThrownBy(() -> alice.find("/topics/salaries", TopicData.class))
-                .hasMessageStartingWith("The user alice lacks the permission DESCRIBE on the topic \"salaries\".");
+                .hasMessageStartingWith("The user alice does not have the DESCRIBE permission on the topic \"salaries\".");
         assertThat(alice.listIfAllowed("/topics/orders/subscriptions", SubscriptionList.class))
                 .isEmpty();
     }

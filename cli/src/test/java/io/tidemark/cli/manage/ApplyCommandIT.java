@@ -55,7 +55,7 @@ final class ApplyCommandIT {
         CommandResult.of("write", "states", "v", "-k", "k", "--url=" + SERVER.url());
 
         assertThat(apply(file.replace("@", "'partitions':2," + compact), true).err())
-                .contains("topics.states: ", "in a step of its own");
+                .contains("topics.states: ", "in a separate apply");
         assertThat(apply(file.replace("@", compact), false).status()).isZero();
         assertThat(apply(file.replace("@", "'partitions':2"), true).err())
                 .contains("topics.states: The topic states is compacted and has records");
@@ -74,9 +74,9 @@ final class ApplyCommandIT {
 
         assertThat(apply(all.replace("@", caller), false).err()).isEqualTo("Nothing differs.\n");
         assertThat(apply(less.replace("@", caller), false)).isEqualTo(new CommandResult(0, "", """
-                topics.left: not declared, and stays: config retention.ms=-1, subscription b, queue y
-                topics.left.subscriptions.a: not declared, and stays: filters [{"key":["k"]}], paused true
-                topics.left.queues.x: not declared, and stays: concurrency 2, dead_letters false, retry_backoff_ms 0
+                topics.left: not declared, and left unchanged: config retention.ms=-1, subscription b, queue y
+                topics.left.subscriptions.a: not declared, and left unchanged: filters [{"key":["k"]}], paused true
+                topics.left.queues.x: not declared, and left unchanged: concurrency 2, dead_letters false, retry_backoff_ms 0
                 Nothing differs.
                 """));
     }

@@ -388,7 +388,7 @@ final class DeliveryCommandsIT {
         replayOverHttp("sums", "sum>100");
         String waiting = ConditionWaiter.until(
                 () -> run("subscriptions describe sums s-replay --format jsonl").out(), out -> out.contains("WAITING"));
-        assertThat(waiting).contains("\"error_name\":\"DECIMAL_MARK_NEEDED\"", "start it with decimal_mark");
+        assertThat(waiting).contains("\"error_name\":\"DECIMAL_MARK_NEEDED\"", "start it again with decimal_mark");
         assertThat(received).isEmpty();
 
         run("subscriptions delete sums s-replay");

@@ -68,7 +68,7 @@ class ManageCommandsIT {
         CommandResult refused = result("topics configure growing segment.ms=1d --partitions 10");
 
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("moves the keys", "--yes");
+        assertThat(refused.err()).contains("moves keys to other partitions", "--yes");
         assertThat(run("topics describe growing")).doesNotContain("segment.ms");
         assertThat(result("topics configure growing --partitions 10 --yes"))
                 .isEqualTo(new CommandResult(0, "The topic growing has 10 partitions.\n", ""));
@@ -98,7 +98,7 @@ class ManageCommandsIT {
 
         assertThat(result("topics configure states cleanup.policy=compact -p 2 --yes")
                         .err())
-                .contains("in a step of its own");
+                .contains("in a separate apply");
         run("topics configure states cleanup.policy=compact --yes");
         assertThat(result("topics configure states -p 2 --yes").err()).contains("is compacted and has records");
         assertThat(run("topics --format table")).containsPattern("states +1\n");
@@ -110,7 +110,7 @@ class ManageCommandsIT {
         run("write lagging v");
 
         assertThat(result("topics trim lagging -o end").err()).contains("Not all of these records have been copied", "--yes");
-        assertThat(result("tables pause lagging").err()).contains("records that the table lacks", "--yes");
+        assertThat(result("tables pause lagging").err()).contains("records that are not in the table yet", "--yes");
         assertThat(run("read lagging --format value")).isEqualTo("v\n");
 
         run("topics trim lagging -o end --yes");
@@ -506,7 +506,7 @@ class ManageCommandsIT {
         writeThreeDays("stuck");
         run("subscriptions create stuck mail --start earliest --function " + SERVER.url() + "/nothing");
 
-        String reason = "Partition 0 waits at offset 0: the function was not called: HTTP status 404";
+        String reason = "Partition 0 is blocked at offset 0: the function was not called: HTTP status 404";
         ConditionWaiter.until(() -> run("subscriptions describe stuck mail"), json -> json.contains(reason));
         assertThat(run("subscriptions list stuck --format table")).contains("WAITING", "stuck mail: " + reason);
         assertThat(run("subscriptions describe stuck mail --format table"))
@@ -529,7 +529,7 @@ class ManageCommandsIT {
                 .contains("must be a JSON list");
         assertThat(result("subscriptions configure mixed mail --filters [{\"type\":[1]}]")
                         .err())
-                .contains("Filter 1 is wrong");
+                .contains("Filter 1 is not valid");
         run("subscriptions configure mixed mail --filters []");
         assertThat(run("subscriptions describe mixed mail")).contains("\"filters\":[]", "\"batch_window_ms\":250");
     }

@@ -27,8 +27,8 @@ class ConditionalWriteCommandIT {
                 .isEqualTo(new CommandResult(
                         3,
                         "",
-                        "tidemark: Nothing was stored: partition 0 has a newer record at offset 0. Read again, and"
-                                + " decide again.\n"));
+                        "tidemark: Nothing was stored: partition 0 has a newer record at offset 0. Read the new records,"
+                                + " and retry the write if it still applies.\n"));
         assertThat(run("write names bob --if-end 1").status()).isZero();
         assertThat(values("names")).containsExactly("ann", "bob");
     }
@@ -77,7 +77,7 @@ class ConditionalWriteCommandIT {
         CommandResult refused = run("write trimmed 4 --key d --if-end 0 --same-key");
 
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.err()).contains("If you accept", "--if-end 2 in the command, and 1 in a client");
+        assertThat(refused.err()).contains("To ignore them", "--if-end 2 in the CLI, and 1 in a client");
         assertThat(run("write trimmed 4 --key d --if-end 2 --same-key").status())
                 .isZero();
         assertThat(run("write trimmed 5 --key c --if-end 2 --same-key").status())

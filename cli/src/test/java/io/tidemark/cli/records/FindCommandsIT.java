@@ -243,11 +243,11 @@ class FindCommandsIT {
     @CsvSource(delimiter = '|', textBlock = """
         --where city                    | is not a condition such as city=Oslo
         --where city>Oslo               | > needs a number or a time, not Oslo
-        --where a=1_or_key=2            | key= cannot be in an alternative
-        --where (a=1_or_b=2)_and_c=3    | no parentheses
+        --where a=1_or_key=2            | key= cannot be combined with
+        --where (a=1_or_b=2)_and_c=3    | do not support parentheses
         --fields a --format value       | the format table, csv or jsonl
         --fields a,,b                   | --fields requires field names
-        --where items[0].sku=a          | has an index
+        --where items[0].sku=a          | has an array index
         --filters {}                    | is not a JSON array of patterns
         --newest --follow               | cannot be combined with --follow
         --newest --order partition      | cannot be combined with --follow or --order

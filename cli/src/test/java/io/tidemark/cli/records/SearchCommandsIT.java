@@ -149,7 +149,7 @@ class SearchCommandsIT {
         for (String where : List.of("borough!=Brent", "key=K0", "n=1 or n!=2")) {
             CommandResult result = run(command, "cases", "--where=" + where, "--where-ignore-case");
             assertThat(result.status()).isEqualTo(2);
-            assertThat(result.err()).contains("goes neither with != nor with key=");
+            assertThat(result.err()).contains("does not support != or key=");
         }
     }
 
@@ -367,7 +367,7 @@ class SearchCommandsIT {
         assertThat(result.err()).contains("2 records", "1,200.00").doesNotContain("--decimal-mark");
         assertThat(run("read", "paid", "--where=amount>1.200", "--decimal-mark=comma")
                         .err())
-                .contains("a point is always the decimal mark");
+                .contains("a point is always the decimal separator");
     }
 
     @ParameterizedTest

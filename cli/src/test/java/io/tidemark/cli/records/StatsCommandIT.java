@@ -99,16 +99,16 @@ class StatsCommandIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        readings --group-by d --max-groups 3 --top 1 | 1 | more than 3 groups. Ask for a larger unit of time, fewer fields or fewer records, or raise --max-groups.
+        readings --group-by d --max-groups 3 --top 1 | 1 | more than 3 groups. Ask for larger time buckets, fewer fields or fewer records, or raise --max-groups.
         readings --group-by d --max-groups 4    | 0 | ''
-        readings --sum d                        | 0 | 1 record has a value that could not be added or compared, such as "=a" in value.d.
+        readings --sum d                        | 0 | 1 record has a value that could not be aggregated or compared, such as "=a" in value.d.
         readings --avg tt                       | 0 | No recent record has the field tt.
         readings --sum d,t                      | 0 | 2 of 6 records have no number in d.
         readings --sum d                        | 0 | group by that field, or ask for its last value.
         readings --group-by dd                  | 0 | No group has a value for the field dd.
         readings --last tt                      | 0 | No group has a value for the field tt.
         readings --by d                         | 2 | For a field, use --group-by
-        readings --by 2d                        | 2 | from one second to below a day
+        readings --by 2d                        | 2 | at least one second and less than a day
         readings --by 5M                        | 2 | months or minutes
         readings --percentile 99                | 2 | such as 50,99.9:ms
         readings --percentile 101:t             | 2 | from 0 to 100
@@ -217,8 +217,8 @@ class StatsCommandIT {
         assertThat(result.err())
                 .contains("incomplete. The offsets 0 to 0 of partition 0")
                 .doesNotContain("onLost");
-        assertThatThrownBy(() -> topic.stats(Query.all().groupBy("g"))).hasMessageContaining("give the query onLost");
-        assertThatThrownBy(() -> topic.read(Query.all().groupBy("g"))).hasMessageContaining("Only stats takes");
+        assertThatThrownBy(() -> topic.stats(Query.all().groupBy("g"))).hasMessageContaining("set onLost in the query");
+        assertThatThrownBy(() -> topic.read(Query.all().groupBy("g"))).hasMessageContaining("Only stats accepts");
     }
 
     @Test

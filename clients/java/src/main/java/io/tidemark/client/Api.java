@@ -128,7 +128,7 @@ final class Api implements Cluster {
     @Override
     public TidemarkException strangeAnswer() {
         return new TidemarkException(
-                root + " does not answer like Tidemark's HTTP API. Check the URL.", 0, "", false, true);
+                root + " does not respond like Tidemark's HTTP API. Check the URL.", 0, "", false, true);
     }
 
     /** Returns the path of the cluster. Asks for it once, unless the URL ends with it. */
@@ -143,7 +143,7 @@ final class Api implements Cluster {
                 cluster = Endpoints.CLUSTERS + "/" + segment(id);
             } catch (TidemarkException e) {
                 // This is a new exception, because the caller's own request was not sent.
-                String advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
+                String advice = " If you are not allowed to list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
                 throw new TidemarkException(
                         (e.status() == 404 ? strangeAnswer() : e).reason()
                                 + (e.status() == 403 && !e.reason().endsWith(CLOCK_ADVICE) ? advice : ""),
@@ -210,17 +210,16 @@ final class Api implements Cluster {
             return String.valueOf(problem.getMessage());
         }
         if (problem instanceof ConnectException) {
-            return "No server answers at " + root + ". Start one with \"tidemark local\", or correct TIDEMARK_URL.";
+            return "No server responds at " + root + ". Start one with \"tidemark local\", or correct TIDEMARK_URL.";
         }
         if (retrier.hasAnswered()) {
-            return "The connection to " + root + " broke, or had no answer in time.";
+            return "The connection to " + root + " was lost, or the request timed out.";
         }
         if (problem instanceof SocketTimeoutException) {
-            return root + " gave " + problem.getMessage() + ". It may be starting or overloaded.";
+            return root + " sent " + problem.getMessage() + ". It may be starting or overloaded.";
         }
         return problem instanceof SSLException
-                ? "No secure connection to " + root + " is possible: " + problem.getMessage()
-                        + ". Check that it has TLS, and give the certificate of its authority in TIDEMARK_CA."
+                ? "Cannot establish a TLS connection to " + root + ": " + problem.getMessage() + ". Check that the server uses TLS, and set TIDEMARK_CA to the certificate of its" + " certificate authority."
                 : strangeAnswer().reason();
     }
 
@@ -231,19 +230,19 @@ final class Api implements Cluster {
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {
             String advice = answer.blamesClock() ? CLOCK_ADVICE : loginAdvice;
-            return root + " has refused " + call + " with status " + status + " (" + reason + "). " + advice;
+            return root + " rejected " + call + " with status " + status + " (" + reason + "). " + advice;
         }
         if (status == 407) {
             return HttpTransport.PROXY_LOGIN_ADVICE;
         }
         if (status / 100 == 3) {
-            return root + " redirects, and the client follows no redirect. Give the final URL.";
+            return root + " returned a redirect, which the client does not follow. Use the final URL.";
         }
         if (isOwn) {
             return message;
         }
         return status == 404 || status == 405
                 ? root + " does not have Tidemark's route " + call + ". Check the URL."
-                : root + " has answered " + call + " with status " + status + " (" + reason + ").";
+                : root + " responded to " + call + " with status " + status + " (" + reason + ").";
     }
 }

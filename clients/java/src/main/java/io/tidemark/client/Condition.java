@@ -29,7 +29,7 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
                     .toList();
             if (named.size() > 1) {
                 throw new IllegalArgumentException(
-                        "A condition covers one partition, and the write goes to another. Leave out its partition.");
+                        "A condition covers one partition, but the write goes to another one." + " Omit the partition from the write.");
             }
             return named.stream().findFirst();
         }
@@ -40,7 +40,7 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
         LastSeen {
             if (offset < -1) {
                 throw new IllegalArgumentException(
-                        "Give the last offset that you have seen; -1 if you have seen none.");
+                        "Pass the last offset that you have seen, or -1 if you have seen none.");
             }
         }
 
@@ -49,7 +49,7 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
             boolean lacksKey = target.keys().contains(Optional.empty());
             Optional<Integer> chosen = target.partition(Optional.empty());
             if (lacksKey && chosen.isEmpty()) {
-                throw new IllegalArgumentException("With an offset in unlessChanged, give a key or a partition.");
+                throw new IllegalArgumentException("With an offset in unlessChanged, specify a key or a partition.");
             }
             ObjectNode fields = Json.object().put("scope", lacksKey ? "partition" : "key");
             return new Condition(fields.put("end_offset", offset + 1), chosen);

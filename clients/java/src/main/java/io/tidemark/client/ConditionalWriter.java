@@ -84,7 +84,7 @@ final class ConditionalWriter extends Writer {
         if (first.isConflict()) {
             return new ConflictException(first, refused, failed);
         }
-        String advice = " Do not decide again, but repeat this call with the idempotency key " + key + ".";
+        String advice = " Do not read and decide again. Repeat this call with the idempotency key " + key + ".";
         return first.mayHaveApplied()
                 ? new WriteException(first, taken, refused, failed, advice)
                 : super.failure(first, taken);

@@ -56,7 +56,7 @@ record Cursor(
             saved = Json.object();
         }
         if (!(saved.path("query") instanceof ObjectNode query) || !saved.has("token")) {
-            throw new TidemarkException("The cursor is damaged. Pass it exactly as a record gave it.");
+            throw new TidemarkException("The cursor is not valid. Pass it exactly as it was returned.");
         }
         if (!saved.path("topic").asText().equals(topic)) {
             throw new TidemarkException(
@@ -74,7 +74,7 @@ record Cursor(
     static String textOf(Optional<Supplier<Cursor>> cursor) {
         return cursor.orElseThrow(
                         () -> new TidemarkException(
-                                "Only follow has a cursor, and a read that has no end or is newest first. The read of a split has none."))
+                                "This read has no cursor. Only follow, a read without an end, and" + " a newest-first read have one. The read of a split never does."))
                 .get()
                 .text();
     }
@@ -123,8 +123,7 @@ record Cursor(
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            throw new TidemarkException("The cursor is of a read that differs in: " + others
-                    + ". Select what that read did, or give no cursor.");
+            throw new TidemarkException("The cursor belongs to a read that differs in: " + others + ". Use the same options as that read, or omit the cursor.");
         }
     }
 
@@ -173,7 +172,7 @@ record Cursor(
         Optional<String> id = page.fields().topicId();
         if (topicId.isPresent() && id.isPresent() && !id.equals(topicId)) {
             throw new TidemarkException(
-                    "The topic was deleted and created again. Leave out the cursor to start again.");
+                    "The topic was deleted and created again. Omit the cursor to start again.");
         }
         return isCaughtUp ? new Cursor(topic, query, token, page.endOffsets(), false, id) : this;
     }
@@ -183,9 +182,7 @@ record Cursor(
         Map<Integer, Long> ends = page.endOffsets();
         seen.forEach((partition, offset) -> {
             if (!ends.isEmpty() && offset >= ends.getOrDefault(partition, 0L)) {
-                throw new TidemarkException("The cursor is above the end of partition " + partition
-                        + ". The log was probably restored from a backup."
-                        + " Leave out the cursor, and start again at a time before the backup.");
+                throw new TidemarkException("The cursor is beyond the end of partition " + partition + ". The log was probably restored from a backup." + " Omit the cursor, and start again at a time before the backup.");
             }
         });
         return this;

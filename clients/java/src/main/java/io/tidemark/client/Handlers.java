@@ -15,7 +15,7 @@ final class Handlers {
 
     static RecordHandler awaiting(AsyncRecordHandler handler) {
         return record -> {
-            Future<?> work = Objects.requireNonNull(handler.handle(record), "The handler has returned no future.");
+            Future<?> work = Objects.requireNonNull(handler.handle(record), "The handler did not return a future.");
             try {
                 work.get();
             } catch (ExecutionException e) {

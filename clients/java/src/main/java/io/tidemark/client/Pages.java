@@ -57,7 +57,7 @@ final class Pages {
                 if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
                 } else if (!isEnded(caller)) {
-                    Api.LOG.log(Level.WARNING, "The follower goes on after this error: " + e.reason());
+                    Api.LOG.log(Level.WARNING, "The follower continues after this error: " + e.reason());
                     pause(Api.OUTAGE_PAUSE);
                 }
             }
@@ -96,7 +96,7 @@ final class Pages {
                                 requestInChain(request, /* mayBeBinary= */ true, 0, Thread.currentThread())));
                     } catch (TidemarkException e) {
                         takesBinary = false;
-                        Api.LOG.log(Level.DEBUG, "The page ahead has failed.", e);
+                        Api.LOG.log(Level.DEBUG, "Prefetching the next page failed.", e);
                     } finally {
                         page.complete(Optional.empty());
                     }

@@ -95,7 +95,7 @@ public final class Query {
     /** A variable that is missing must not select more records. */
     private static <T> T given(@Nullable T value, String option) {
         if (value == null) {
-            throw new IllegalArgumentException(option + " is null. To read without it, leave it out.");
+            throw new IllegalArgumentException(option + " is null. To read without it, omit it.");
         }
         return value;
     }
@@ -103,7 +103,7 @@ public final class Query {
     /** Selects the records with this text in the key, the value or a header. */
     public Query search(String text) {
         if (given(text, "search").isEmpty()) {
-            throw new IllegalArgumentException("search is empty. To read without it, leave it out.");
+            throw new IllegalArgumentException("search is empty. To read without it, omit it.");
         }
         return only("search", text);
     }
@@ -173,7 +173,7 @@ public final class Query {
     /** @param conditions as the command {@code read --where} takes them, such as "city=Oslo and sum>100". Those of earlier calls hold too. */
     public Query where(String conditions) {
         if (given(conditions, "where").isBlank()) {
-            throw new IllegalArgumentException("where has no condition. To read without it, leave it out.");
+            throw new IllegalArgumentException("where has no condition. To read without it, omit it.");
         }
         JsonNode earlier = selection.path("where");
         if (earlier.isTextual()) {
@@ -190,7 +190,7 @@ public final class Query {
             JsonNode patterns = Json.MAPPER.readTree(given(json, "filters"));
             if (!patterns.isArray() || patterns.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "filters has no list of patterns. To read without it, leave it out.");
+                        "filters has no list of patterns. To read without it, omit it.");
             }
             return only("filters", patterns);
         } catch (JsonProcessingException e) {
@@ -214,7 +214,7 @@ public final class Query {
 
     public Query limit(long records) {
         if (records < 0) {
-            throw new IllegalArgumentException("The limit must be 0 or more. For all records, leave it out.");
+            throw new IllegalArgumentException("The limit must be 0 or more. For all records, omit it.");
         }
         return with(copy -> copy.limit = records);
     }
@@ -338,18 +338,18 @@ public final class Query {
     void requireWhole(String call) {
         if (cursor.isPresent() || isSplit() || limit < Long.MAX_VALUE) {
             String option = cursor.isPresent() ? "cursor" : isSplit() ? "split" : "limit";
-            throw new IllegalArgumentException(call + " takes no " + option + ". Give it only to read.");
+            throw new IllegalArgumentException(call + " does not accept " + option + ". Only read does.");
         }
         requireRead();
     }
 
     void requireRead() {
         if (startsAtLatest) {
-            throw new IllegalArgumentException("Only follow takes the start \"latest\".");
+            throw new IllegalArgumentException("Only follow accepts the start \"latest\".");
         }
         if (cursor.isPresent() && selection.has("to") && !selection.has("order")) {
             throw new IllegalArgumentException(
-                    "A read with a cursor has no end, unless it is newest first. To page a range, read it newest first.");
+                    "A read with a cursor cannot have an end, unless it is newest first." + " To page through a range, read it newest first.");
         }
     }
 
@@ -364,8 +364,8 @@ public final class Query {
         if (isSplit() && (follows || cursor.isPresent())) {
             throw new IllegalArgumentException(
                     follows
-                            ? "follow takes no split. Give it only to read."
-                            : "A split goes with no cursor. Leave out one of them.");
+                            ? "follow does not accept a split. Only read does."
+                            : "A split cannot be combined with a cursor. Omit one of them.");
         }
         if (isSplit()) {
             return Splits.parse(topic, split.orElseThrow(), asked);
@@ -377,8 +377,8 @@ public final class Query {
         if (saved.isBackward() != (!follows && selection.has("order"))) {
             throw new IllegalArgumentException(
                     saved.isBackward()
-                            ? "The cursor goes backwards. Give it only to a read that is newest first."
-                            : "The cursor goes forwards, so its read is not newest first. Leave out one of them.");
+                            ? "The cursor goes backward, so it requires a newest-first read."
+                            : "The cursor goes forward, so it cannot be used in a newest-first read.");
         }
         saved.requireSelection(asked.without(moving));
         return saved.withChangesOf(asked);

@@ -69,7 +69,7 @@ public final class Queue {
     /** A handler that takes longer is interrupted and loses its lock, and the worker goes on without it. */
     public Queue handlerTimeout(Duration time) {
         if (time.toMillis() <= 0) {
-            throw new IllegalArgumentException("The timeout must be above 0. For no limit, leave it out.");
+            throw new IllegalArgumentException("The timeout must be greater than 0. For no limit, omit it.");
         }
         handlerTimeout = Optional.of(time);
         return this;
@@ -89,7 +89,7 @@ public final class Queue {
         Worker own = new Worker(this, Objects.requireNonNull(handler), concurrency, lockTime, maxWait, handlerTimeout);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
             throw new TidemarkException(
-                    "This queue object is at work already. Raise its concurrency, or get another one.");
+                    "work is already running on this queue object." + " Increase the concurrency, or create another queue object.");
         }
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Thread onExit = new Thread(() -> stopAndAwait(ended), "tidemark-stop");

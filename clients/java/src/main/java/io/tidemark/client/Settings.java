@@ -55,8 +55,7 @@ final class Settings {
                 .map(name -> name + " is " + found.get(name))
                 .collect(Collectors.joining("; "));
         if (!less.isEmpty()) {
-            throw new TidemarkException("The topic " + topic + " exists, and keeps less than create asks for: " + less
-                    + ". Change that with \"tidemark topics configure\", or ask for what the topic has.");
+            throw new TidemarkException("The topic " + topic + " exists, and retains less data than create requests: " + less + ". Change that with \"tidemark topics configure\", or pass the current settings of the topic.");
         }
         if (!differences.isEmpty()) {
             String all = String.join("; ", differences);

@@ -103,11 +103,11 @@ public final class Splits extends AbstractList<String> {
                 .collect(Collectors.joining(", "));
         if (!given.isEmpty()) {
             throw new IllegalArgumentException(
-                    "A split has its own selection. Give " + given + " to splits, and not to read.");
+                    "A split already selects its records. Pass " + given + " to splits, and not to read.");
         }
         JsonNode saved = Cursor.decode(text).path("split");
         if (!(saved.path("query") instanceof ObjectNode query) || !saved.has("token")) {
-            throw new TidemarkException("The split is damaged. Pass one text of splits(), exactly as it was given.");
+            throw new TidemarkException("The split is not valid. Pass one of the strings from splits(), exactly as it was returned.");
         }
         if (!saved.path("topic").asText().equals(topic)) {
             throw new TidemarkException(

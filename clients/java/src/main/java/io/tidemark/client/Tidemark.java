@@ -180,15 +180,14 @@ public final class Tidemark implements AutoCloseable {
             Optional<String> region = Endpoints.gatewayRegion(base);
             if (user.isPresent() && (signer.isPresent() || region.isPresent())) {
                 throw new TidemarkException(
-                        "An API Gateway has no users. Leave out the user, or give the URL of a server.");
+                        "API Gateway does not support a user and a password." + " Omit the user, or use the URL of a server.");
             }
             Optional<Supplier<String>> bearer =
                     token.or(() -> variable("TIDEMARK_TOKEN").map(text -> () -> text));
             if (signer.isPresent() || (region.isPresent() && bearer.isEmpty())) {
                 return new Login(
                         signer.orElse(AwsSignature::in).apply(region),
-                        "Your AWS identity needs the IAM right execute-api:Invoke for this call, and credentials that"
-                                + " have not expired.");
+                        "Your AWS identity needs the IAM permission execute-api:Invoke for this" + " call, and credentials that have not expired.");
             }
             return user.or(() -> variable("TIDEMARK_USER").filter(name -> token.isEmpty() && region.isEmpty()))
                     .map(name -> withPassword(base, name))
@@ -197,20 +196,19 @@ public final class Tidemark implements AutoCloseable {
                             "The token has expired, is not valid, or lacks the scope for this call.")))
                     .orElse(new Login(
                             Credentials.NONE,
-                            "It needs a login. Set TIDEMARK_USER and TIDEMARK_PASSWORD, or TIDEMARK_TOKEN. For an API"
-                                    + " Gateway with a custom domain, call sign() on the builder."));
+                            "Authentication is required. Set TIDEMARK_USER and TIDEMARK_PASSWORD," + " or TIDEMARK_TOKEN. For an API Gateway with a custom domain, call" + " sign() on the builder."));
         }
 
         private Login withPassword(URI base, String name) {
             if (!Endpoints.isSafeForPassword(base)) {
                 throw new TidemarkException(
-                        "Others could read a password on its way to " + base + ". Begin the URL with https://.");
+                        "The password would be sent unencrypted to " + base + ". Use a URL that starts with https://.");
             }
             // Editors add a byte order mark and line ends to the file that fills the variable.
             String saved = environment.getOrDefault("TIDEMARK_PASSWORD", "").replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
             if (name.contains(":") || (password.isEmpty() && saved.isEmpty())) {
                 throw new TidemarkException(
-                        "Give the name alone in TIDEMARK_USER, and the password in TIDEMARK_PASSWORD.");
+                        "Set TIDEMARK_USER to the user name only, and TIDEMARK_PASSWORD to the password.");
             }
             return new Login(
                     Credentials.password(name, password.orElse(() -> saved)),

@@ -85,8 +85,8 @@ final class Times {
             time = onCalendar(withDay(text).toLowerCase(Locale.ROOT));
         }
         return time.orElseThrow(() -> new IllegalArgumentException('"' + typed
-                + "\" is not a clear time. Give an Instant, or a text such as \"-1h\", \"now\", \"2026-05-20\" (in UTC)"
-                + " or \"2026-05-20 16:00+02:00\"."));
+                + "\" is not an unambiguous time. Pass an Instant, or a string such as"
+ + " \"-1h\", \"now\", \"2026-05-20\" (in UTC) or \"2026-05-20 16:00+02:00\"."));
     }
 
     /** Months and years follow the calendar, as in the CLI. */
@@ -137,7 +137,7 @@ final class Times {
 
     static JsonNode forApi(Instant time) {
         if (time.isBefore(Instant.EPOCH)) {
-            throw new IllegalArgumentException(time + " is not a clear time since 1970.");
+            throw new IllegalArgumentException(time + " is not an unambiguous time since 1970.");
         }
         long ms = time.toEpochMilli();
         return ms >= FIRST_CLEAR_MS

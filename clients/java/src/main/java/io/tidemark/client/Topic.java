@@ -86,7 +86,7 @@ public final class Topic {
     /** Returns a topic for one write. With the same key, that write stores nothing for 24 hours, also in another process. */
     public Topic withIdempotencyKey(String key) {
         if (!key.matches("[!-~]{1,200}")) {
-            throw new IllegalArgumentException("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
+            throw new IllegalArgumentException("An idempotency key must have 1 to 200 ASCII characters, without spaces.");
         }
         return with(new Requests(true, Optional.of(key), requests.batchBytes()));
     }
@@ -132,7 +132,7 @@ public final class Topic {
     public void create(int partitions, String retention) {
         long ms = Times.retentionMs(retention)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        '"' + retention + "\" is not a retention. Give a time such as \"30d\", or \"forever\"."));
+                        '"' + retention + "\" is not a valid retention. Pass a duration such as \"30d\", or \"forever\"."));
         create(partitions, Map.of("retention.ms", String.valueOf(ms)));
     }
 
@@ -190,10 +190,10 @@ public final class Topic {
     public Producer producer(Duration linger) {
         if (requests.ownKey().isPresent()) {
             throw new IllegalStateException(
-                    "A producer takes no key of yours, because its requests differ from run to run.");
+                    "A producer does not accept an idempotency key, because its requests differ" + " from run to run.");
         }
         if (basis.isPresent()) {
-            throw new IllegalStateException("A producer takes no condition. Call write or writeAll.");
+            throw new IllegalStateException("A producer does not accept a condition. Call write or writeAll.");
         }
         return new Producer(newWriter(), encoding, linger);
     }
@@ -223,7 +223,7 @@ public final class Topic {
     public Stats stats(Query query) {
         query.requireWhole("stats");
         if (query.has("fields")) {
-            throw new IllegalArgumentException("stats takes no fields. Name them in groupBy, numbers or last.");
+            throw new IllegalArgumentException("stats does not accept fields. Name them in groupBy, numbers or last.");
         }
         StatsRead.Caller caller = new StatsRead.Caller() {
             @Override
@@ -256,14 +256,14 @@ public final class Topic {
     private Cursor firstCursor(Query query, boolean follows) {
         if (query.has("stats")) {
             throw new IllegalArgumentException(
-                    "Only stats takes by, groupBy, numbers, last, percentiles, digits and distinct.");
+                    "Only stats accepts by, groupBy, numbers, last, percentiles, digits and distinct.");
         }
         return checkedCursor(query, follows);
     }
 
     private Cursor checkedCursor(Query query, boolean follows) {
         if (query.has("exact_key") && (query.has("key") || encoding.keySubject().isPresent())) {
-            throw new IllegalArgumentException("exactKey goes neither with key, nor with a key that has a schema.");
+            throw new IllegalArgumentException("exactKey cannot be combined with key, or used for keys that have a schema.");
         }
         return query.firstCursor(name, follows);
     }

@@ -182,8 +182,7 @@ public final class TopicRecord {
     /** Returns what {@link Query#fields} has named, without missing fields. Those of a log line are strings. */
     public Map<String, JsonNode> fields() {
         if (fields.fields().isMissingNode()) {
-            throw new TidemarkException(place() + " came without fields. Name them with Query.fields."
-                    + " A record that is too large to fit into a response with its fields also comes without them.");
+            throw new TidemarkException(place() + " was read without fields. Request them with Query.fields." + " A record also has no fields if they would make it too large for a response.");
         }
         Map<String, JsonNode> found = new LinkedHashMap<>();
         // Python's NaN is no JSON, and stays a string.
@@ -243,6 +242,6 @@ public final class TopicRecord {
     }
 
     private TidemarkException isNot(String what) {
-        return new TidemarkException("The value of " + place() + " is not " + what + ". bytes() has what is stored.");
+        return new TidemarkException("The value of " + place() + " is not " + what + ". bytes() returns the stored value.");
     }
 }

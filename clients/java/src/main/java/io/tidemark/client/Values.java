@@ -67,7 +67,7 @@ final class Values {
             return Optional.of(utf8(form == Form.AUTO ? Json.bareText(data) : Json.text(data)));
         }
         throw new IllegalArgumentException(
-                "A topic with the form " + form + " takes no " + data.getClass().getSimpleName() + ".");
+                "A topic with the form " + form + " does not accept " + data.getClass().getSimpleName() + ".");
     }
 
     /** Takes data out of the wrappers in which a record that was read gives it. */
@@ -90,14 +90,14 @@ final class Values {
         }
         if (data instanceof Future || data instanceof CompletionStage || data instanceof InputStream) {
             throw new IllegalArgumentException(
-                    "A " + data.getClass().getSimpleName() + " is no data. Give its result or its bytes.");
+                    "A " + data.getClass().getSimpleName() + " cannot be written as data. Pass its result or its bytes.");
         }
         return data;
     }
 
     private static @Nullable Object unwrapped(JsonNode node) {
         if (node.isMissingNode()) {
-            throw new IllegalArgumentException("The JsonNode is a field that is missing. For none, give null.");
+            throw new IllegalArgumentException("The JsonNode is a missing node. To write no value, pass null.");
         }
         if (node instanceof BinaryNode binary) {
             return binary.binaryValue();
@@ -108,7 +108,7 @@ final class Values {
     static byte[] utf8(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
-            throw new IllegalArgumentException("The text has half of a surrogate pair, which UTF-8 cannot store.");
+            throw new IllegalArgumentException("The string has an unpaired surrogate, which UTF-8 cannot encode.");
         }
         return bytes;
     }

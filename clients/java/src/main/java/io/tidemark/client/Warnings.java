@@ -19,9 +19,7 @@ final class Warnings {
     static void ofUnsetWait(String group) {
         once(
                 List.of(group),
-                "The group " + group + " sets no wait, so a short outage can use up all deliveries of a record."
-                        + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0."
-                        + " Without share.isolation.level=read_committed, it also gets aborted records.");
+                "The group " + group + " has no retry backoff, so a short outage can use up all deliveries of a record." + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0." + " Without share.isolation.level=read_committed, it also receives aborted records.");
     }
 
     static void ifUncompared(Cursor start, UncomparedSum uncompared) {
@@ -29,12 +27,10 @@ final class Warnings {
             return;
         }
         if (uncompared.hasUnparsed()) {
-            String search = "In " + start.topic() + ", the read leaves out records that might match,"
-                    + " but could not be parsed or compared";
+            String search = "In " + start.topic() + ", the read skips records that might match, but could not be parsed or compared";
             once(
                     search,
-                    search + ": " + uncompared.count() + " so far, such as " + uncompared.quotedValue()
-                            + ". Give their format with parse.");
+                    search + ": " + uncompared.count() + " so far, such as " + uncompared.quotedValue() + ". Specify their format with parse.");
             return;
         }
         String mark = start.query().path("decimal_mark").asText("");
@@ -42,8 +38,7 @@ final class Warnings {
                 + uncompared.example().field() + (mark.isEmpty() ? "" : " with a decimal " + mark);
         once(
                 search,
-                search + " leave out records whose value could not be compared: " + uncompared.count()
-                        + " so far, such as " + uncompared.quotedValue() + ".");
+                search + " skip records whose value could not be compared: " + uncompared.count() + " so far, such as " + uncompared.quotedValue() + ".");
     }
 
     static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {

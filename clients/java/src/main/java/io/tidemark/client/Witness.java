@@ -59,7 +59,7 @@ final class Witness implements Condition.Basis {
         List<Integer> found = hasKey
                 ? List.copyOf(partitions)
                 : ends.stream().map(EndOffset::partitionId).toList();
-        String cure = hasKey ? "All writers of a key must choose the same" : "Give it a key or a partition";
+        String cure = hasKey ? "All writers of a key must choose the same partition" : "Specify a key or a partition";
         require(found.size() <= 1, "has several partitions, and a condition covers one. " + cure);
         Optional<Integer> partition = target.partition(found.stream().findFirst());
         ObjectNode fields = Json.object().put("scope", hasKey ? "key" : "partition");
@@ -83,20 +83,20 @@ final class Witness implements Condition.Basis {
 
     private void requireWholeRead(Target target) {
         ObjectNode query = start.query();
-        require(start.topic().equals(target.topic()), "is of " + start.topic() + ", not of " + target.topic());
-        require(!isSplit, "is of a split, so it has seen only a part");
+        require(start.topic().equals(target.topic()), "is for the topic " + start.topic() + ", not " + target.topic());
+        require(!isSplit, "covers only a split, so it has not seen all records");
         require(
                 Stream.of("to", "search", "regex", "exclude", "contains", "where", "filters")
                                 .noneMatch(query::hasNonNull)
                         && query.path("isolation_level").asText().equals("read_committed"),
-                "must be committed, and have no end, search or filters");
+                "must read committed records, and have no end, search or filters");
         require(
                 !start.isBackward() || start.isCaughtUp(),
-                "goes back from a cursor, so it has not seen the newest records. Give the first read");
+                "goes backward from a cursor, so it has not seen the newest records. Pass the first read");
         require(!hasLost, "has lost records");
         require(
                 hasEnded || (start.isBackward() && hasGivenARecord),
-                "has not reached its end. Only one that is newest first may stop after a record");
+                "has not reached its end. Only a newest-first read may stop after a record");
         if (hasKey) {
             String text = query.path("key").asText();
             String base64 = query.path("exact_key")
@@ -106,10 +106,10 @@ final class Witness implements Condition.Basis {
                     target.keys().size() == 1
                             && key.filter(own -> own.equals(base64) || text.equals("base64:" + own))
                                     .isPresent(),
-                    "is of one key, which each record of the write must have. That key cannot have a schema");
+                    "selects one key, so each record of the write must have that key, and the key" + " cannot have a schema");
             require(
                     target.keys().containsAll(keys),
-                    "has found the key with other bytes, such as quotes or a schema. A condition would miss those records");
+                    "has found the key in a different encoding, such as with quotes or a schema." + " A condition would miss those records");
         }
     }
 

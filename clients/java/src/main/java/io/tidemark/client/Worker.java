@@ -137,7 +137,7 @@ final class Worker {
             if (++hanging == MAX_HANGING) {
                 Api.LOG.log(
                         Level.WARNING,
-                        MAX_HANGING + " handlers hang. The worker takes no records until one of them ends.");
+                        MAX_HANGING + " handlers are hanging. The worker receives no records until one of them returns.");
             }
         }
     }
@@ -193,7 +193,7 @@ final class Worker {
                         ? new Outcome(
                                 outcome.call(),
                                 AcknowledgementData.Type.RELEASE,
-                                Optional.of("The handler was interrupted, because its time was over."))
+                                Optional.of("The handler was interrupted, because it timed out."))
                         : outcome);
         // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
         failures = outcome.type() == AcknowledgementData.Type.RELEASE ? failures + 1 : 0;
@@ -244,7 +244,7 @@ final class Worker {
         if (answer.results().stream().limit(renewed.size()).anyMatch(AcknowledgementResult.LOCK_LOST::equals)) {
             Api.LOG.log(
                     Level.WARNING,
-                    "A lock has ended while its handler ran, so another worker may handle the same record.");
+                    "A lock expired while its handler was running, so another worker may handle" + " the same record.");
         }
         renewed.forEach(lock -> renewAtMs.put(lock, beganMs + lockMs / 3));
         long giveUpAtMs = limitMs.map(ms -> nowMs() + ms).orElse(NEVER);
@@ -297,7 +297,7 @@ final class Worker {
             mayCreate = false;
             queue.create();
         } else if (error.isOutage() && mayGoOn) {
-            Api.LOG.log(Level.WARNING, "The worker goes on after this error: " + error.reason());
+            Api.LOG.log(Level.WARNING, "The worker continues after this error: " + error.reason());
             outageUntilMs = nowMs() + (running.isEmpty() ? Api.OUTAGE_PAUSE.toMillis() : FIRST_PAUSE_MS);
         } else {
             // The records that cannot be acknowledged come again when their locks end.

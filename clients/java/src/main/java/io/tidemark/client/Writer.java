@@ -31,14 +31,13 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     /** At most what a batch needs beside its records. */
     private static final int BATCH_FRAME_BYTES = 64;
 
-    private static final String OTHER_VERSION = "An earlier call with this idempotency key has stored other bytes. They"
-            + " may be this record, in an earlier version of its schema.";
+    private static final String OTHER_VERSION = "An earlier call with this idempotency key stored different bytes." + " They may be this record, encoded with an earlier version of its schema.";
     private static final String OTHER_RECORD =
-            "A record was not stored, because an earlier call with this idempotency key has stored another in its place.";
+            "A record was not stored, because an earlier call with this idempotency key stored a" + " different record in its place.";
     private static final String SAME_EVENT =
             " If it is the same event again, it is stored already. Only a new event needs a new key.";
     private static final String OTHER_NUMBER =
-            "An earlier call with this idempotency key had another number of records.";
+            "An earlier call with this idempotency key had a different number of records.";
 
     private final Requests settings;
     final Map<Long, String> refused = new HashMap<>();
@@ -150,7 +149,7 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Line> others) {
         culprit = cause.isEmpty() ? OptionalLong.of(number) : culprit;
         fail(number, record, new Problem("The record cannot be written: " + problem.getMessage()));
-        others.forEach(line -> fail(line, new Problem("It was not sent, because a record of its request has failed.")));
+        others.forEach(line -> fail(line, new Problem("It was not sent, because another record in its request has failed.")));
     }
 
     void throwFailure(long taken) {
@@ -174,9 +173,9 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     /** Names one way on, which stores no record twice. */
     private String wayOn(Problem first, long taken, boolean isCertain) {
         if (hasKeyOtherRecords) {
-            return " Read the topic, and write only the records that it lacks, with a new key.";
+            return " Read the topic, and write only the missing records, with a new key.";
         }
-        String cure = culprit.isPresent() ? " Mend or leave out record " + culprit.getAsLong() : " Remove the cause";
+        String cure = culprit.isPresent() ? " Fix or omit record " + culprit.getAsLong() : " Fix the cause";
         boolean isPartial = isCertain && failed.size() < taken;
         if (settings.ownKey().isEmpty() || taken == 1) {
             return isPartial ? cure + ", and write only the records that are not stored." : "";

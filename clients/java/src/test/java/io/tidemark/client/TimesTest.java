@@ -35,7 +35,7 @@ final class TimesTest {
     }
 
     private static void assertRefused(String text) {
-        assertThatThrownBy(() -> Times.forApi(Times.parse(text)), "%s", text).hasMessageContaining("not a clear time");
+        assertThatThrownBy(() -> Times.forApi(Times.parse(text)), "%s", text).hasMessageContaining("not an unambiguous time");
     }
 
     @Test

@@ -306,7 +306,7 @@ class DeploymentPackageIT {
         for (String event : List.of("[\"no\", \"object\"]", "{\"awslogs\":{\"data\":\"H4sI\"}}")) {
             FunctionResponse failed = function("admin").invoke(event, PackagedFunction.DEFAULT_TIME);
             assertThat(failed.succeeded()).isFalse();
-            assertThat(failed.body()).contains("nothing of this event was stored");
+            assertThat(failed.body()).contains("this event was not stored");
         }
         call("admin", get("/v3/clusters", JSON), 200);
     }

@@ -52,7 +52,7 @@ record GroupOffsetResetRequest(
         Optional<Integer> partition = reset.partitionId();
         Optional<Long> timestamp = reset.timestamp()
                 .map(value -> TimestampParser.parse(value.asText())
-                        .orElseThrow(() -> RequestBinder.invalid("timestamp", TimestampParser.EXPECTED)));
+                        .orElseThrow(() -> RequestBinder.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
         Optional<Long> offset = reset.offset();
         Map<Integer, Long> offsets = listedOffsets(reset.partitions());
         boolean isClear = offsets.isEmpty()
@@ -76,7 +76,7 @@ record GroupOffsetResetRequest(
         for (OffsetReset.Partition entry : partitions) {
             if (offsets.containsKey(entry.partitionId())) {
                 throw RequestBinder.invalid(
-                        "partitions", offsets.size(), "partition_id", "a partition that appears only once in the list");
+                        "partitions", offsets.size(), "partition_id", "is the same as in an earlier entry");
             }
             offsets.put(entry.partitionId(), entry.offset());
         }

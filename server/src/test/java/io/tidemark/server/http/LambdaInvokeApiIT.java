@@ -71,7 +71,7 @@ class LambdaInvokeApiIT {
         HttpAnswer reply = post("/2015-03-31/functions/produce/invocations", Map.of(), "{\"awslogs\":{}}");
 
         assertThat(reply.headers()).containsEntry("x-amz-function-error", "Unhandled");
-        assertThat(reply.json().path("errorMessage").asText()).contains("nothing of this event was stored");
+        assertThat(reply.json().path("errorMessage").asText()).contains("this event was not stored");
     }
 
     @Test

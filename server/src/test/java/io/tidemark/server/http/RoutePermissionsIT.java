@@ -339,7 +339,7 @@ class RoutePermissionsIT {
         if (!request.method().equals("HEAD")) {
             // OTLP has gRPC's PERMISSION_DENIED in place of Kafka's error.
             String error = request.path().contains("/otlp/") ? "{\"code\":7," : "_AUTHORIZATION_FAILED";
-            assertThat(answer.body()).as("%s", request).contains(error, "The user alice lacks the permission");
+            assertThat(answer.body()).as("%s", request).contains(error).containsPattern("The user alice (does not have|needs) the [A-Z_]+ permission");
         }
     }
 
@@ -453,7 +453,7 @@ class RoutePermissionsIT {
                 Runnable::run);
 
         assertThat(plan.changes().toString())
-                .contains("for its queues on 1 topic that you may not see")
+                .contains("for its queues on 1 topic that you are not allowed to see")
                 .doesNotContain("read_committed", "backoff");
         assertThat(user.get("queues").body()).doesNotContain("hidden");
     }

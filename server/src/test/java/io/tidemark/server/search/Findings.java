@@ -91,7 +91,7 @@ public final class Findings implements AutoCloseable {
     /** An event that is no HTTP request must fail its invocation, and each failed invocation is logged. */
     private static boolean isRefusedEvent(LogRecord error) {
         return error.getThrown() instanceof IllegalArgumentException refusal
-                && String.valueOf(refusal.getMessage()).contains("takes only HTTP requests");
+                && String.valueOf(refusal.getMessage()).contains("accepts only HTTP requests");
     }
 
     /** Returns by how much a counter has grown since this call, in all threads but that of the test. */

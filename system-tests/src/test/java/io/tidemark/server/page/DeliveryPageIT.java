@@ -218,7 +218,7 @@ class DeliveryPageIT extends PageWithLogins {
         user.click("Regular expression");
         user.fill("Search", "(");
 
-        assertThat(user.sees("dialog", "The regular expression is wrong")).doesNotContain("parameter");
+        assertThat(user.sees("dialog", "The regular expression is not valid")).doesNotContain("parameter");
         assertThat(user.buttons()).doesNotContain("Replay");
         user.looksAt("replay-error");
     }

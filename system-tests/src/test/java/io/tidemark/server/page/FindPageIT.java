@@ -545,9 +545,9 @@ class FindPageIT extends PageWithLogins {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        regex=true&search=(tea        | The regular expression is wrong:
-        parse=took&search=ms>1        | The parse pattern is wrong:
-        search=sum>2026-13-01         | The condition is wrong:
+        regex=true&search=(tea        | The regular expression is not valid:
+        parse=took&search=ms>1        | The parse pattern is not valid:
+        search=sum>2026-13-01         | The condition is not valid:
         from=2026-05-21&to=2026-05-20 | The time range ends before it starts.
         """)
     void errorNamesTheControlAndNotTheParameter(String query, String message) {

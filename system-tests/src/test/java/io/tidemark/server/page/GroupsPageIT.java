@@ -181,7 +181,7 @@ class GroupsPageIT extends PageWithLogins {
 
         user.click("Reset");
 
-        user.sees("dialog [role=alert]", name + " lacks the permission DESCRIBE on the group");
+        user.sees("dialog [role=alert]", name + " does not have the DESCRIBE permission on the group");
         assertThat(offsets()).isEqualTo("43 250");
     }
 

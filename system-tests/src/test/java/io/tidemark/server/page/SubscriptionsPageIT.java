@@ -67,7 +67,7 @@ class SubscriptionsPageIT extends PageWithLogins {
         user.looksAt("subscriptions");
         user.click("mailer");
         assertThat(user.sees("main", "Failed attempts"))
-                .containsPattern("Reason for waiting Partition \\d waits at offset 0")
+                .containsPattern("Reason for waiting Partition \\d is blocked at offset 0")
                 .contains(ERROR, "Next attempt not before");
         user.looksAt("subscription");
         isRepaired.set(true);

@@ -82,7 +82,7 @@ class WritePageIT extends PageWithLogins {
         user.sees(".write [role=alert]", "The value is not valid JSON");
         user.fill("Value", "true");
         user.click("Write record");
-        user.sees(".write [role=alert]", "does not fit");
+        user.sees(".write [role=alert]", "does not match");
         user.looksAt("write");
 
         user.fill("Value", "9007199254740993\n");

@@ -105,7 +105,7 @@ public final class StatsRead {
                 .forEach((field, records) -> withoutNumber.merge(field, records, Long::sum));
         fields.lost().forEach(lost -> lose(lost, "were deleted before the read reached them"));
         fields.tooLarge()
-                .forEach(lost -> lose(lost, "are too large, cannot be decoded, or have too long a name for a group"));
+                .forEach(lost -> lose(lost, "are too large, cannot be decoded, or have a group key that is too long"));
         rows.forEach(merge::add);
         return page;
     }
@@ -117,16 +117,13 @@ public final class StatsRead {
     private synchronized Result result(Map<Integer, Long> heldBack) {
         String records = uncompared.count() + (uncompared.count() == 1 ? " record has" : " records have");
         if (uncompared.hasUnparsed()) {
-            caller.warn(records + " a value that could not be parsed or compared. At least one is a text that might"
-                    + " count, but that no format of parse fits, such as " + uncompared.quotedValue() + ".");
+            caller.warn(records + " a value that could not be parsed or compared." + " At least one is text that might count, but that matches none of the formats in" + " parse, such as " + uncompared.quotedValue() + ".");
         } else if (uncompared.example().expected().equals("time")) {
             caller.warn(records + " a value that could not be compared, such as " + uncompared.quotedValue() + " in "
                     + uncompared.example().field() + ".");
         } else if (uncompared.count() > 0) {
             caller.warn(records
-                    + " a value that could not be added or compared, such as " + uncompared.quotedValue() + " in "
-                    + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it"
-                    + " meets the conditions. To see such values, group by that field, or ask for its last value.");
+                    + " a value that could not be aggregated or compared, such as " + uncompared.quotedValue() + " in " + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it meets the" + " conditions. To see such values, group by that field, or ask for its last value.");
         }
         merge.emptyFields().forEach(field -> caller.warn("No group has a value for the field " + field + "."));
         return new Result(merge.sortedGroups(), uncompared, heldBack, Map.copyOf(withoutNumber));

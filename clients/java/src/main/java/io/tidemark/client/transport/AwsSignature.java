@@ -44,7 +44,7 @@ public final class AwsSignature implements Credentials {
     @Override
     public Map<String, String> headersFor(String method, URI uri, byte[] body) {
         String regionName = region.orElseThrow(
-                () -> new IllegalStateException("A signature needs the region of the API. Set AWS_REGION."));
+                () -> new IllegalStateException("Signing requests requires the region of the API. Set AWS_REGION."));
         SdkHttpRequest request = SdkHttpRequest.builder()
                 .method(SdkHttpMethod.fromValue(method))
                 .uri(uri)

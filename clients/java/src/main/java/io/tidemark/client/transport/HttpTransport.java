@@ -51,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpTransport implements AutoCloseable {
     public static final String CLOCK_ADVICE =
-            "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
+            "The clock of this machine differs from that of AWS by more than five minutes." + " Correct the system time.";
     public static final String PROXY_LOGIN_ADVICE =
-            "The proxy has refused the login. Check the user and the password in its URL, or in http.proxyUser and http.proxyPassword.";
+            "The proxy rejected the credentials. Check the user and the password in its URL, or in" + " http.proxyUser and http.proxyPassword.";
 
     /** A proxy may have closed an idle connection. The check takes a millisecond, so a busy one goes without it. */
     static final long CHECK_AFTER_IDLE_MS = 100;
@@ -80,8 +80,7 @@ public final class HttpTransport implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         ProxyException(HttpHost proxy) {
-            super("No connection through the proxy " + proxy
-                    + " is possible. Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.");
+            super("Cannot connect through the proxy " + proxy + ". Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.");
         }
     }
 
@@ -213,7 +212,7 @@ public final class HttpTransport implements AutoCloseable {
             if (request.isCancelled() || e instanceof SocketTimeoutException) {
                 long seconds = request.isCancelled() ? time.plusMillis(500).toSeconds() : ANSWER_SECONDS;
                 throw (IOException)
-                        new SocketTimeoutException("no answer within the timeout of " + seconds + " seconds")
+                        new SocketTimeoutException("no response within the timeout of " + seconds + " seconds")
                                 .initCause(e);
             }
             throw e;
@@ -277,7 +276,7 @@ public final class HttpTransport implements AutoCloseable {
         }
         byte[] body = entity.getContent().readNBytes(MAX_ANSWER_BYTES + 1);
         if (body.length > MAX_ANSWER_BYTES) {
-            throw new IOException("the answer has more than " + (MAX_ANSWER_BYTES >> 20) + " MiB");
+            throw new IOException("the response has more than " + (MAX_ANSWER_BYTES >> 20) + " MiB");
         }
         return body;
     }
