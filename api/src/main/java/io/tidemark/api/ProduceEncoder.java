@@ -99,7 +99,12 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             id = choice.id().get();
         } else {
             String subject = choice.subject().orElseGet(() -> choice.part().subjectOf(request.topic()));
-            SubjectVersion version = choice.text().isPresent() ? register(subject, choice) : find(subject, choice);
+            SubjectVersion version;
+            if (choice.text().isPresent()) {
+                version = register(subject, choice);
+            } else {
+                version = find(subject, choice);
+            }
             description.put("subject", subject).put("schema_version", version.number());
             id = choice.id().orElse(version.id());
         }

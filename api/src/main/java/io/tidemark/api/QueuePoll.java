@@ -92,7 +92,9 @@ final class QueuePoll {
                 nextChange(received).completeOnTimeout(false, waitMs, TimeUnit.MILLISECONDS);
         return reply.followedBy(change, () -> {
             wasWoken = change.join();
-            leftMs -= wasWoken ? 0 : waitMs;
+            if (!wasWoken) {
+                leftMs -= waitMs;
+            }
             return invocation.isLate() ? reply : next();
         });
     }

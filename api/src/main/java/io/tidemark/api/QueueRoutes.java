@@ -161,11 +161,14 @@ record QueueRoutes(
         QueueName name = name(request);
         SeekRequest seek = SeekRequest.read(request.text());
         seek.report().log(request, seek.logged());
-        ResultOrError<QueueStatus> moved = seek.timestampMs()
-                .map(time -> queues.seek(name, time, seek.report()::approves))
-                .orElseGet(() -> seek.isForwardOnly()
-                        ? queues.skipTo(name, seek.partition(), seek.offset())
-                        : queues.seek(name, seek.partition(), seek.offset()));
+        ResultOrError<QueueStatus> moved;
+        if (seek.timestampMs().isPresent()) {
+            moved = queues.seek(name, seek.timestampMs().get(), seek.report()::approves);
+        } else if (seek.isForwardOnly()) {
+            moved = queues.skipTo(name, seek.partition(), seek.offset());
+        } else {
+            moved = queues.seek(name, seek.partition(), seek.offset());
+        }
         QueueStatus status = HttpErrorConverter.valueOf(moved);
         functions.restart(name);
         List<Move> moves = seek.report().moves(name.topic().value());

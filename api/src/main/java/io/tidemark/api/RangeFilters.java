@@ -80,7 +80,9 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
             if (verdict == Verdict.NO) {
                 return verdict;
             }
-            together = together == Verdict.YES || verdict == Verdict.UNCOMPARED ? verdict : together;
+            if (together == Verdict.YES || verdict == Verdict.UNCOMPARED) {
+                together = verdict;
+            }
         }
         return together;
     }

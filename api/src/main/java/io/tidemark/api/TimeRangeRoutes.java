@@ -76,18 +76,7 @@ record TimeRangeRoutes(
     private ApiReply read(ApiRequest request, QueryParameters parameters, RangeSelection selection) {
         boolean isStream = request.answerType() == MediaType.EVENTS;
         RangeQuery.Order order = parameters.choice("order", ORDERS).orElse(RangeQuery.Order.TIME);
-        boolean hasEnd =
-                selection.times().toMs().isPresent() || !selection.endOffsets().isEmpty();
-        boolean follows = parameters.text("follow").isPresent()
-                ? parameters.flag("follow")
-                : isStream && !hasEnd && order != RangeQuery.Order.NEWEST;
-        if (follows && !selection.endOffsets().isEmpty()) {
-            throw parameters.invalid(
-                    "follow", "reads new records, so it cannot be combined with end_offsets");
-        }
-        if (follows && order == RangeQuery.Order.NEWEST) {
-            throw parameters.invalid("follow", "cannot be combined with order=newest, which reads backward");
-        }
+        boolean follows = follows(parameters, selection, order, isStream);
         Supplier<RangeQuery> queries = () -> RangeParameters.query(parameters, selection, order, follows, schemas);
         RecordJson form = RecordJson.of(parameters);
         int limit = parameters
@@ -104,46 +93,83 @@ record TimeRangeRoutes(
         if (splits.isPresent()) {
             return splitReplies.plan(request, parameters, queries.get(), splits.get());
         }
-        FunctionInvocation invocation = request.invocation();
-        LongConsumer searched = invocation.beginSearch();
+        LongConsumer searched = request.invocation().beginSearch();
+        Read read = new Read(selection, queries, follows, form, limit, pageBytes, searched);
         if (isStream) {
-            return new RangeEventStream(
-                            ranges,
-                            newRecords,
-                            queries,
-                            limit,
-                            pageBytes,
-                            () -> new RangePageJson(form, schemas),
-                            searched)
-                    .start(request.header("last-event-id")
-                            .filter(id -> !id.isEmpty())
-                            .or(() -> token));
+            return stream(request, read, token);
         }
-        boolean isBinary = request.answerType() == MediaType.OCTETS;
-        ApiReply reply = new RangePoll(newRecords, clock, selection, invocation, isServer, maxWait, next -> {
-                    RangePageJson json = new RangePageJson(form, schemas);
-                    PageFields fields = new PageFields(form, new RecordDecoder(schemas));
-                    PageLimits limits = isBinary
-                            ? BinaryRangePage.limits(limit, fields::of, invocation.deadline())
-                            : json.limits(limit, invocation.deadline());
-                    int roomBytes = limits.maxBytes()
-                            - (selection.isolation() == IsolationLevel.READ_COMMITTED
-                                    ? RangePageJson.MAX_HELD_BACK_BYTES
-                                    : 0);
-                    RangePage found = HttpErrorConverter.valueOf(ranges.read(
-                            queries.get(), next, limits.withPageBytes(Math.min(pageBytes, roomBytes)), searched));
-                    invocation.add(InvocationMetric.RECORDS, found.records().size());
-                    int maxParallel = splitReplies.offeredWidth(request, found.readBytes());
-                    boolean isCompacted = found.start().isPresent() && isCompacted(selection);
-                    return new RangePoll.Answer(
-                            found,
-                            page -> isBinary
-                                    ? ApiReply.binary(BinaryRangePage.of(page, follows, maxParallel, isCompacted)
-                                            .encode(fields::of))
-                                    : ApiReply.json(200, json.page(page, follows, maxParallel, isCompacted)));
-                })
-                .next(token);
+        RangePoll poll = new RangePoll(
+                newRecords, clock, selection, request.invocation(), isServer, maxWait, next -> page(request, read, next));
+        ApiReply reply = poll.next(token);
         return isServer ? reply : reply.awaitLast();
+    }
+
+    /**
+     * What stays the same for all pages of one request.
+     *
+     * @param searched is told how many bytes each page has read
+     */
+    private record Read(
+            RangeSelection selection,
+            Supplier<RangeQuery> queries,
+            boolean follows,
+            RecordJson form,
+            int limit,
+            int pageBytes,
+            LongConsumer searched) {}
+
+    /** Returns whether the read continues with new records. By default, only an event stream without an end does. */
+    private static boolean follows(
+            QueryParameters parameters, RangeSelection selection, RangeQuery.Order order, boolean isStream) {
+        boolean hasEnd =
+                selection.times().toMs().isPresent() || !selection.endOffsets().isEmpty();
+        boolean follows = parameters.text("follow").isPresent()
+                ? parameters.flag("follow")
+                : isStream && !hasEnd && order != RangeQuery.Order.NEWEST;
+        if (follows && !selection.endOffsets().isEmpty()) {
+            throw parameters.invalid("follow", "reads new records, so it cannot be combined with end_offsets");
+        }
+        if (follows && order == RangeQuery.Order.NEWEST) {
+            throw parameters.invalid("follow", "cannot be combined with order=newest, which reads backward");
+        }
+        return follows;
+    }
+
+    private ApiReply stream(ApiRequest request, Read read, Optional<String> token) {
+        RangeEventStream stream = new RangeEventStream(
+                ranges,
+                newRecords,
+                read.queries(),
+                read.limit(),
+                read.pageBytes(),
+                () -> new RangePageJson(read.form(), schemas),
+                read.searched());
+        return stream.start(
+                request.header("last-event-id").filter(id -> !id.isEmpty()).or(() -> token));
+    }
+
+    private RangePoll.Answer page(ApiRequest request, Read read, Optional<String> token) {
+        FunctionInvocation invocation = request.invocation();
+        boolean isBinary = request.answerType() == MediaType.OCTETS;
+        RangePageJson json = new RangePageJson(read.form(), schemas);
+        PageFields fields = new PageFields(read.form(), new RecordDecoder(schemas));
+        PageLimits limits = isBinary
+                ? BinaryRangePage.limits(read.limit(), fields::of, invocation.deadline())
+                : json.limits(read.limit(), invocation.deadline());
+        int freeBytes = limits.maxBytes();
+        if (read.selection().isolation() == IsolationLevel.READ_COMMITTED) {
+            freeBytes -= RangePageJson.MAX_HELD_BACK_BYTES;
+        }
+        RangePage found = HttpErrorConverter.valueOf(ranges.read(
+                read.queries().get(), token, limits.withPageBytes(Math.min(read.pageBytes(), freeBytes)), read.searched()));
+        invocation.add(InvocationMetric.RECORDS, found.records().size());
+        int maxParallel = splitReplies.offeredWidth(request, found.readBytes());
+        boolean isCompacted = found.start().isPresent() && isCompacted(read.selection());
+        return new RangePoll.Answer(
+                found,
+                page -> isBinary
+                ? ApiReply.binary(BinaryRangePage.of(page, read.follows(), maxParallel, isCompacted).encode(fields::of))
+                : ApiReply.json(200, json.page(page, read.follows(), maxParallel, isCompacted)));
     }
 
     /** The read has just put the topic into the cache. */

@@ -81,19 +81,29 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
                         "the records beyond " + inWords(after, name) + " (" + name + ")");
             case DELAYS_COMPACTION -> ofPolicy(CleanupPolicy.COMPACT, name, after, lossByCompaction(name, after));
             // An erasure writes tombstones into any topic.
-            case EXPIRES_TOMBSTONES ->
-                ifLower(name, after, "tombstones that a reader has not seen")
-                        .filter(need -> after.isCompacted() || anyPartition(PartitionOffsetsAndSize::hasErasures));
-            case EXPIRES_ROWS ->
-                ifLower(name, after, "rows of the table")
-                        .filter(need -> tables.describe(topic.name()).isPresent());
-            case HOLDS_FOR_TABLE ->
-                Optional.of(after.isTableEnabled() ? name : TopicConfig.TABLE_ENABLE)
-                        .filter(cause -> after.maxTableHold().compareTo(before.maxTableHold()) < 0
-                                && (after.isCompacted()
-                                        || after.retentionTime().isPresent()
-                                        || after.retentionSizeBytes().isPresent()))
-                        .map(cause -> need(Consent.LOWER_RETENTION, cause, after, "records that are not in the table yet"));
+            case EXPIRES_TOMBSTONES -> {
+                if (isLower(name, after)
+                        && (after.isCompacted() || anyPartition(PartitionOffsetsAndSize::hasErasures))) {
+                    yield lowerRetention(name, after, "tombstones that a reader has not seen");
+                }
+                yield Optional.empty();
+            }
+            case EXPIRES_ROWS -> {
+                if (isLower(name, after) && tables.describe(topic.name()).isPresent()) {
+                    yield lowerRetention(name, after, "rows of the table");
+                }
+                yield Optional.empty();
+            }
+            case HOLDS_FOR_TABLE -> {
+                boolean removesRecords = after.isCompacted()
+                        || after.retentionTime().isPresent()
+                        || after.retentionSizeBytes().isPresent();
+                if (removesRecords && after.maxTableHold().compareTo(before.maxTableHold()) < 0) {
+                    String cause = after.isTableEnabled() ? name : TopicConfig.TABLE_ENABLE;
+                    yield lowerRetention(cause, after, "records that are not in the table yet");
+                }
+                yield Optional.empty();
+            }
         };
     }
 
@@ -102,9 +112,10 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         if (!after.cleanupPolicy().contains(policy) || limit(after, name) == Long.MAX_VALUE) {
             return Optional.empty();
         }
-        return topic.config().cleanupPolicy().contains(policy)
-                ? ifLower(name, after, "records")
-                : Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
+        if (!topic.config().cleanupPolicy().contains(policy)) {
+            return Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
+        }
+        return isLower(name, after) ? lowerRetention(name, after, "records") : Optional.empty();
     }
 
     private static String lossByCompaction(String lag, TopicConfig after) {
@@ -115,10 +126,12 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         return loss + ", after " + inWords(after, lag) + " (" + lag + ")";
     }
 
-    private Optional<Need> ifLower(String name, TopicConfig after, String loss) {
-        return limit(after, name) < limit(topic.config(), name)
-                ? Optional.of(need(Consent.LOWER_RETENTION, name, after, loss))
-                : Optional.empty();
+    private boolean isLower(String name, TopicConfig after) {
+        return limit(after, name) < limit(topic.config(), name);
+    }
+
+    private Optional<Need> lowerRetention(String cause, TopicConfig after, String loss) {
+        return Optional.of(need(Consent.LOWER_RETENTION, cause, after, loss));
     }
 
     private Need need(Consent consent, String cause, TopicConfig after, String loss) {

@@ -42,9 +42,7 @@ class LogCleanupTest {
                         .map(text -> new NewRecord(
                                 lake.world.clock().millis(),
                                 Optional.of(Bytes.utf8(text.substring(0, 1))),
-                                Optional.of(text)
-                                        .filter(any -> text.contains("="))
-                                        .map(Bytes::utf8),
+                                text.contains("=") ? Optional.of(Bytes.utf8(text)) : Optional.empty(),
                                 List.of()))
                         .toList());
     }

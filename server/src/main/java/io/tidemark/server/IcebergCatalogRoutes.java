@@ -120,9 +120,11 @@ record IcebergCatalogRoutes(TableRegistry tables, ObjectStore objects) {
 
     /** Another namespace gives "no table" too. Only then do clients take tidemark.t.snapshots for the metadata of t. */
     private StoredTable visibleTable(ApiRequest request) {
+        if (!request.variable("namespace").equals(NAMESPACE)) {
+            throw new HttpErrorException(IcebergErrors.NO_TABLE);
+        }
         // A table's name is also a valid name of a topic, and that topic would have this table.
         return Optional.of(request.variable("table"))
-                .filter(any -> request.variable("namespace").equals(NAMESPACE))
                 .filter(TABLE_NAME.asMatchPredicate())
                 .map(TopicName::new)
                 .flatMap(tables::find)

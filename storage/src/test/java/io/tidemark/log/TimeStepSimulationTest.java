@@ -173,7 +173,7 @@ final class TimeStepSimulationTest {
                 producer = valueOf(process.initProducer(
                         InitProducerIdParameters.begin(Optional.of(TRANSACTIONAL_ID), Duration.ofMinutes(5))));
             }
-            Optional<ProducerEpoch> writer = producer.filter(any -> isTransactional);
+            Optional<ProducerEpoch> writer = isTransactional ? producer : Optional.empty();
             List<ProduceRequest> requests = Stream.generate(
                             () -> new ProduceRequest(writer.map(any -> TRANSACTIONAL_ID), List.of(anyBatch(writer))))
                     .limit(1 + random.nextInt(3))

@@ -46,7 +46,9 @@ final class AddPlacesStepTest {
             if (isSameSegment && !entry.equals(first)) {
                 log.delete(new TimeIndexEntry(entry.previousMaxMs(), 0, 0, 0));
             }
-            first = isSameSegment ? first : entry;
+            if (!isSameSegment) {
+                first = entry;
+            }
             log.put(new TimeIndexEntry(entry.timestampMs(), first.offset(), first.previousMaxMs(), first.fromOffset()));
         }
     }

@@ -304,8 +304,8 @@ final class SwapSimulationTest {
         private void read(SimulatedProcess process) {
             boolean isBackward = random.nextBoolean();
             Set<StoredRecord> goneBefore = Set.copyOf(gone);
-            Optional<Bytes> key =
-                    Optional.of(Bytes.utf8("k" + random.nextInt(14))).filter(any -> random.nextBoolean());
+            Bytes someKey = Bytes.utf8("k" + random.nextInt(14));
+            Optional<Bytes> key = random.nextBoolean() ? Optional.of(someKey) : Optional.empty();
             List<StoredRecord> before = log.visibleRecords().stream()
                     .filter(record -> key.isEmpty() || record.key().equals(key))
                     .toList();

@@ -133,7 +133,7 @@ final class IntervalWorkloadTest {
         Producer(SimulatedServer server, int partitions, int number, boolean transactional) {
             this.server = server;
             this.connection = "producer-" + number;
-            this.transactionalId = Optional.of(connection).filter(id -> transactional);
+            this.transactionalId = transactional ? Optional.of(connection) : Optional.empty();
             this.buffered = new int[partitions];
             this.sequences = new int[partitions];
             this.producer = value(server.env

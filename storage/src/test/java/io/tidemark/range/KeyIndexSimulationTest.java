@@ -47,8 +47,9 @@ final class KeyIndexSimulationTest {
                     .alterConfigs(log.topic.name(), List.of(TopicConfigChange.set(TopicConfig.KEY_INDEX, "true"))));
             for (int round = 0; round < 5; round++) {
                 FaultInjector faults = new FaultInjector()
-                        .loseIf(call -> Optional.of(FaultInjector.Loss.LATE)
-                                .filter(any -> call.key().startsWith("P#") && random.nextInt(40) == 0));
+                        .loseIf(call -> call.key().startsWith("P#") && random.nextInt(40) == 0
+                                ? Optional.of(FaultInjector.Loss.LATE)
+                                : Optional.empty());
                 log.maintain(faults);
                 log.change(100);
                 faults.applyLateCalls();

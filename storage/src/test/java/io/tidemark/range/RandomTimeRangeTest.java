@@ -289,15 +289,14 @@ class RandomTimeRangeTest {
 
     private static RangeQuery query(RandomLog log, Random random) {
         long from = random.nextInt(RandomLog.TIME_SPAN_MS / 2);
-        TimeRange times = new TimeRange(
-                Optional.of(from).filter(any -> random.nextInt(4) > 0),
-                Optional.of(from + random.nextInt(RandomLog.TIME_SPAN_MS / 2)).filter(any -> random.nextInt(4) > 0));
+        Optional<Long> start = random.nextInt(4) > 0 ? Optional.of(from) : Optional.empty();
+        long to = from + random.nextInt(RandomLog.TIME_SPAN_MS / 2);
+        Optional<Long> end = random.nextInt(4) > 0 ? Optional.of(to) : Optional.empty();
+        IsolationLevel level = random.nextBoolean() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+        Bytes text = Bytes.utf8(random.nextBoolean() ? "y-1" : "ue-2");
         return new RangeQuery(
-                log.select(
-                        times, random.nextBoolean() ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED),
-                Optional.of(Bytes.utf8(random.nextBoolean() ? "y-1" : "ue-2"))
-                        .filter(any -> random.nextInt(3) == 0)
-                        .map(StoredTextFilter::of),
+                log.select(new TimeRange(start, end), level),
+                random.nextInt(3) == 0 ? Optional.of(StoredTextFilter.of(text)) : Optional.empty(),
                 ORDERS.get(random.nextInt(ORDERS.size())),
                 false);
     }

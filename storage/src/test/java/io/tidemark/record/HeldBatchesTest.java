@@ -19,7 +19,10 @@ final class HeldBatchesTest {
         long parsed = 0;
 
         for (long offset = 0; offset < 4_000; offset += 10) {
-            held = held.countRead(offset) ? held.split(offset, 1 << 20) : held;
+            boolean shouldSplit = held.countRead(offset);
+            if (shouldSplit) {
+                held = held.split(offset, 1 << 20);
+            }
             StoredBatch first = held.from(offset).iterator().next();
             parsed += first.recordCount() - (first.lastOffset() + 1 - offset);
         }
@@ -90,7 +93,7 @@ final class HeldBatchesTest {
                 .mapToObj(i -> new NewRecord(
                         i * 37L % 1_000 - 1,
                         Optional.of(Bytes.utf8("k" + i)),
-                        Optional.of(Bytes.utf8("v" + i)).filter(value -> i % 5 > 0),
+                        i % 5 > 0 ? Optional.of(Bytes.utf8("v" + i)) : Optional.empty(),
                         List.of(new RecordHeader("h", Optional.empty()))))
                 .toList();
         return StoredBatch.at(baseOffset, BatchWriter.write(records, codec, Optional.empty(), false));

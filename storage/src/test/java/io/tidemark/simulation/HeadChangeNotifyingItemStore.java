@@ -33,12 +33,13 @@ public final class HeadChangeNotifyingItemStore extends ForwardingItemStore {
     public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
         ConditionalWriteResult<Item> outcome = super.update(key, update);
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
-            Optional<PartitionId> partition = PartitionHead.partitionOf(key)
-                    .filter(found -> applied.item()
-                            .attribute(PartitionHead.SUBSCRIBED_FLAG.attribute())
-                            .filter(PartitionHead.SUBSCRIBED::equals)
-                            .isPresent());
-            partition.ifPresent(listener);
+            Optional<PartitionId> partition = PartitionHead.partitionOf(key);
+            if (partition.isPresent() && applied.item()
+                    .attribute(PartitionHead.SUBSCRIBED_FLAG.attribute())
+                    .filter(PartitionHead.SUBSCRIBED::equals)
+                    .isPresent()) {
+                listener.accept(partition.get());
+            }
         }
         return outcome;
     }

@@ -130,7 +130,9 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
         Reply reply = after(micros + durationMicros, roundTrips + 1);
         if (connections.size() == CONNECTIONS) {
             Reply last = connections.remove();
-            reply = last.micros() > micros ? after(last.micros() + durationMicros, last.roundTrips() + 1) : reply;
+            if (last.micros() > micros) {
+                reply = after(last.micros() + durationMicros, last.roundTrips() + 1);
+            }
         }
         connections.add(reply);
         replies.add(reply);

@@ -66,8 +66,8 @@ record ReaderPlanner(
         if (current.isMissingNode()) {
             body.put("start", start);
         }
-        if (!put(entry, entry.path(), current, body, () -> "")
-                && current.path("partitions").size() < partitions) {
+        boolean isPlanned = put(entry, entry.path(), current, body, () -> "");
+        if (!isPlanned && current.path("partitions").size() < partitions) {
             plan.add(Phase.CREATE, entry, "finish its creation", "PUT", entry.path(), body);
         }
     }

@@ -227,8 +227,10 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     /** Names the target of a redirect, without its login, query and fragment. */
     private static String redirect(ClassicHttpResponse response) {
+        if (response.getCode() / 100 != 3) {
+            return "";
+        }
         return header(response, "Location")
-                .filter(any -> response.getCode() / 100 == 3)
                 .map(target -> " to " + target.replaceFirst("//[^/]*@", "//").split("[?#]", 2)[0])
                 .orElse("");
     }

@@ -273,8 +273,10 @@ public final class LambdaKafkaEventCodec {
             return Optional.empty();
         }
         Map.Entry<Integer, String> first = reasons.firstEntry();
-        for (int i = first.getKey(); i < records.size() && !othersHandled; i++) {
-            reasons.putIfAbsent(i, "an earlier record of the call has failed");
+        if (!othersHandled) {
+            for (int i = first.getKey(); i < records.size(); i++) {
+                reasons.putIfAbsent(i, "an earlier record of the call has failed");
+            }
         }
         Set<Integer> onlyFailed = othersHandled ? reasons.keySet() : Set.of();
         return Optional.of(new Answer.Failed(

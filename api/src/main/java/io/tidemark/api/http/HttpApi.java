@@ -83,9 +83,10 @@ public final class HttpApi {
     }
 
     private ApiReply dispatch(RequestHead head, Supplier<Bytes> body, FunctionInvocation invocation) {
-        if (!(head.match() instanceof RouteMatch.Found found)) {
-            throw new HttpErrorException(((RouteMatch.Missing) head.match()).error());
-        }
+        RouteMatch.Found found = switch (head.match()) {
+            case RouteMatch.Found match -> match;
+            case RouteMatch.Missing missing -> throw new HttpErrorException(missing.error());
+        };
         String operation = found.route().operationId();
         RouteHandler handler = handlers.get(operation);
         if (handler == null) {
@@ -148,26 +149,26 @@ public final class HttpApi {
     }
 
     private static HttpError problem(RequestHead head, RuntimeException failure) {
-        if (failure instanceof HttpErrorException e) {
-            return e.problem();
-        }
-        if (failure instanceof SchemaException e) {
-            return new HttpError(e.error().code(), e.getMessage());
-        }
-        if (failure instanceof CpuLimitException e) {
-            String message = String.valueOf(e.getMessage());
-            return e.isBusy() ? HttpError.unavailable(message) : new HttpError(41300, message);
-        }
-        if (failure instanceof UnreadableDataException e) {
-            LOG.log(Level.ERROR, "Stored data cannot be read, path=" + head.path(), e);
-            return HttpErrorConverter.problem(e.asStoredDataError());
-        }
-        if (failure instanceof StoreUnavailableException e) {
-            LOG.log(Level.WARNING, "A store is unavailable, path=" + head.path(), e);
-            return HttpErrorConverter.problem(new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice()));
-        }
-        LOG.log(Level.ERROR, "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(), failure);
-        return new HttpError(50000, "Unexpected error. It was logged with request id " + head.id() + ".");
+        return switch (failure) {
+            case HttpErrorException e -> e.problem();
+            case SchemaException e -> new HttpError(e.error().code(), e.getMessage());
+            case CpuLimitException e -> {
+                String message = String.valueOf(e.getMessage());
+                yield e.isBusy() ? HttpError.unavailable(message) : new HttpError(41300, message);
+            }
+            case UnreadableDataException e -> {
+                LOG.log(Level.ERROR, "Stored data cannot be read, path=" + head.path(), e);
+                yield HttpErrorConverter.problem(e.asStoredDataError());
+            }
+            case StoreUnavailableException e -> {
+                LOG.log(Level.WARNING, "A store is unavailable, path=" + head.path(), e);
+                yield HttpErrorConverter.problem(new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice()));
+            }
+            default -> {
+                LOG.log(Level.ERROR, "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(), failure);
+                yield new HttpError(50000, "Unexpected error. It was logged with request id " + head.id() + ".");
+            }
+        };
     }
 
     /**

@@ -39,7 +39,8 @@ final class JsonTreeReader {
     }
 
     private JsonNode read(String name, boolean isInPayload) throws IOException {
-        if (++values > HttpLimits.MAX_JSON_VALUES) {
+        values++;
+        if (values > HttpLimits.MAX_JSON_VALUES) {
             throw HttpErrorException.tooMany(
                     documentName + " has more than " + HttpLimits.MAX_JSON_VALUES + " fields and list entries");
         }

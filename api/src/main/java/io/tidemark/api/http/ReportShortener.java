@@ -44,7 +44,11 @@ public final class ReportShortener {
     }
 
     private static boolean removeSubject(JsonNode payload) {
-        return payload instanceof ObjectNode object && object.remove("subject") != null;
+        if (!(payload instanceof ObjectNode object) || !object.has("subject")) {
+            return false;
+        }
+        object.remove("subject");
+        return true;
     }
 
     private static boolean halveLongerText(ObjectNode report) {

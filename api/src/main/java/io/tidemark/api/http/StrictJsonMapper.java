@@ -235,7 +235,9 @@ public final class StrictJsonMapper {
         int end = message.length();
         for (String aside : List.of(", from `", " (start marker", "\n", " (for ", ": enable `", ": maybe a (non-")) {
             int at = message.indexOf(aside);
-            end = at < 0 ? end : Math.min(end, at);
+            if (at >= 0) {
+                end = Math.min(end, at);
+            }
         }
         String words = message.substring(0, end);
         String closing = words.lastIndexOf('(') > words.lastIndexOf(')') ? ")" : "";

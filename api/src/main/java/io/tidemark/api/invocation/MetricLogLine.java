@@ -93,11 +93,12 @@ public record MetricLogLine(
             long value = metric == InvocationMetric.LATENCY ? elapsed.toMillis() : invocation.count(metric);
             if (metric == InvocationMetric.LATENCY || hasValue(invocation, metric)) {
                 line.put(metric.fieldName(), value);
-                metric.unit()
-                        .filter(unit -> !(isEssentialOnly && ROUTINE.contains(metric)))
-                        .ifPresent(unit -> metrics.addObject()
-                                .put("Name", metric.fieldName())
-                                .put("Unit", unit.text()));
+                if (!(isEssentialOnly && ROUTINE.contains(metric))) {
+                    metric.unit()
+                            .ifPresent(unit -> metrics.addObject()
+                            .put("Name", metric.fieldName())
+                            .put("Unit", unit.text()));
+                }
             }
         }
         invocation.queueLag().ifPresent(lag -> putQueueLag(line, directives.addObject(), lag));

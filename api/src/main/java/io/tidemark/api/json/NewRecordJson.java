@@ -111,13 +111,16 @@ public record NewRecordJson(
         return headers;
     }
 
+    /** Java's decoder does not require the padding, so it would accept most ordinary words as base64. */
+    private static Optional<Bytes> paddedBase64(String text) {
+        return text.length() % 4 == 0 ? RecordDataFormat.base64(text) : Optional.empty();
+    }
+
     /** A header that was read has both fields. It can be written again as it is. */
     private static Optional<Bytes> headerValue(JsonFieldReader header, String where) {
         Optional<Bytes> text = header.text("text").map(Bytes::utf8);
         Optional<Bytes> value = header.text("value")
-                .map(base64 -> RecordDataFormat.base64(base64)
-                        // Java's decoder does not ask for the padding, and so it would take most words.
-                        .filter(any -> base64.length() % 4 == 0)
+                .map(base64 -> paddedBase64(base64)
                         .orElseThrow(() -> HttpErrorException.at(
                                 where, "value is not valid padded base64. To send text, use the field \"text\".")));
         if (text.isPresent() && value.isPresent() && !text.equals(value)) {

@@ -135,7 +135,7 @@ public final class TimestampParser {
             LocalDate date = LocalDate.parse(parts.group("date"));
             if (parts.group("time") == null) {
                 long ms = date.atStartOfDay(zone.orElse(ZoneOffset.UTC)).toEpochSecond() * 1_000;
-                return Optional.of(Math.max(0, ms)).filter(any -> date.getYear() >= 1970);
+                return date.getYear() >= 1970 ? Optional.of(Math.max(0, ms)) : Optional.empty();
             }
             LocalDateTime time = date.atTime(LocalTime.parse(parts.group("time")));
             String offset = parts.group("offset");

@@ -196,7 +196,10 @@ public record Condition(String path, String operator, String typed) {
         if (operator.equals("=") && value.isNull()) {
             allowed.addNull();
         }
-        return operator.equals("=") ? allowed.add(text()) : allowed;
+        if (operator.equals("=")) {
+            allowed.add(text());
+        }
+        return allowed;
     }
 
     /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
@@ -210,8 +213,11 @@ public record Condition(String path, String operator, String typed) {
         if (opposite.isEmpty()) {
             return List.of(allowed());
         }
+        if (!operator.startsWith(">")) {
+            // The lists of the lower bounds already include this upper bound.
+            return List.of();
+        }
         return opposite.stream()
-                .filter(upper -> operator.startsWith(">"))
                 .map(upper -> {
                     ArrayNode allowed = allowed();
                     allowed.withArray("/0/" + Comparison.NAME)

@@ -61,12 +61,24 @@ final class FieldProbe implements Predicate<Bytes> {
 
     private static int afterLiteral(Bytes json, int from) {
         int at = afterDigits(json, byteAt(json, from) == '-' ? from + 1 : from);
-        at = at > from && byteAt(json, at) == '.' ? afterDigits(json, at + 1) : at;
-        for (int i = 0; at < 0 && i < WORDS.size(); i++) {
-            Bytes word = WORDS.get(i);
-            at = json.part(from, word.size()).equals(word) ? from + word.size() : at;
+        if (at > from && byteAt(json, at) == '.') {
+            at = afterDigits(json, at + 1);
+        }
+        if (at < 0) {
+            at = afterWord(json, from);
         }
         return byteAt(json, at) == 'e' || byteAt(json, at) == 'E' ? from : at;
+    }
+
+    /** Returns -1 unless one of the {@link #WORDS} starts at this index. */
+    private static int afterWord(Bytes json, int from) {
+        for (int i = 0; i < WORDS.size(); i++) {
+            Bytes word = WORDS.get(i);
+            if (json.part(from, word.size()).equals(word)) {
+                return from + word.size();
+            }
+        }
+        return -1;
     }
 
     /** Returns -1 without a digit. */

@@ -148,7 +148,9 @@ final class FilterShortcut {
         int brackets = 0;
         int digits = 0;
         for (byte each : json) {
-            brackets += each == '{' || each == '[' ? 1 : 0;
+            if (each == '{' || each == '[') {
+                brackets++;
+            }
             digits = each >= '0' && each <= '9' ? digits + 1 : 0;
             if (digits > PARSER_LIMIT / 4) {
                 return false;

@@ -256,12 +256,14 @@ final class PatternMatcher {
      */
     private void visit(Finding finding, FieldNode node, int from, boolean isShown) throws TooCostlyException {
         spend(COST_OF_NODE);
-        if (node instanceof Struct struct) {
-            visitStruct(finding, struct, from, isShown);
-        } else if (node instanceof Array array) {
-            visitArray(finding, array, from, isShown);
-        } else if (from == ARRIVED && finding.condition instanceof Leaf leaf) {
-            finding.add(testScalar(leaf, (Scalar) node, isShown));
+        switch (node) {
+            case Struct struct -> visitStruct(finding, struct, from, isShown);
+            case Array array -> visitArray(finding, array, from, isShown);
+            case Scalar scalar -> {
+                if (from == ARRIVED && finding.condition instanceof Leaf leaf) {
+                    finding.add(testScalar(leaf, scalar, isShown));
+                }
+            }
         }
     }
 

@@ -65,7 +65,9 @@ public record Where(
         keyCondition().ifPresent(common::remove);
         ArrayNode patterns = otherPatterns;
         for (Condition.AnyOf each : all) {
-            patterns = each.alternatives().size() == 1 ? patterns : anyOf(each.alternatives(), common, patterns);
+            if (each.alternatives().size() != 1) {
+                patterns = anyOf(each.alternatives(), common, patterns);
+            }
         }
         return allOf(common, patterns);
     }

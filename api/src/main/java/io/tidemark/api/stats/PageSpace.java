@@ -78,8 +78,11 @@ final class PageSpace implements AutoCloseable {
     }
 
     static int bytesOf(@Nullable String text) {
+        if (text == null) {
+            return STRING_BYTES;
+        }
         int sum = STRING_BYTES;
-        for (int i = 0; text != null && i < text.length(); i++) {
+        for (int i = 0; i < text.length(); i++) {
             sum += bytesOf(text.charAt(i));
         }
         return sum;

@@ -109,7 +109,7 @@ abstract class ConditionalWriteRoutesTest {
     @Test
     void unknownOutcomeGets503AndItsRepetitionTheFirstOffset() {
         faults.lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY)
-                .loseIf(call -> Optional.of(Loss.NO_EFFECT).filter(any -> call.isHeadUpdate()));
+                .loseIf(call -> call.isHeadUpdate() ? Optional.of(Loss.NO_EFFECT) : Optional.empty());
 
         HttpAnswer unknown = write("1", ANN, at("key", 0));
         faults.heal();

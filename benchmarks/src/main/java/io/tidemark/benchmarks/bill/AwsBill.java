@@ -167,7 +167,10 @@ public final class AwsBill implements Callable<Integer> {
         try {
             Result result = run.join();
             figures.accept(result);
-            for (String doubt : isBrief ? List.<String>of() : result.doubts()) {
+            if (isBrief) {
+                return;
+            }
+            for (String doubt : result.doubts()) {
                 print("  FELL BEHIND, so these figures are wrong: %s. Try fewer --jobs, or more --slow-motion", doubt);
                 hasFailed = true;
             }

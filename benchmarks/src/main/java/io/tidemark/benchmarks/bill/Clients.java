@@ -255,7 +255,9 @@ final class Clients {
             } else if (workload.has(Arrivals.TRANSACTIONS)) {
                 runTransactions();
             } else {
-                nextArrivalNanos += workload.isIrregular() ? random.nextLong(TIMER.toNanos()) : 0;
+                if (workload.isIrregular()) {
+                    nextArrivalNanos += random.nextLong(TIMER.toNanos());
+                }
                 for (long step = 1; isProducing; step++) {
                     sendNext(step);
                 }
@@ -289,7 +291,9 @@ final class Clients {
             } else if (workload.has(Arrivals.TIMER)) {
                 time.sleepUntil(nextArrivalNanos);
                 var _ = send();
-                nextArrivalNanos += step % Math.round(rate) == 0 ? TIMER.toNanos() : 0;
+                if (step % Math.round(rate) == 0) {
+                    nextArrivalNanos += TIMER.toNanos();
+                }
             } else if (workload.has(Arrivals.BURSTS)) {
                 stream(rate * (BURST_SECONDS + BURST_PAUSE_SECONDS) / BURST_SECONDS, randomTime(BURST_SECONDS));
                 nextArrivalNanos += randomTime(BURST_PAUSE_SECONDS).toNanos();

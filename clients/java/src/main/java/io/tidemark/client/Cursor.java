@@ -49,7 +49,9 @@ record Cursor(
         JsonNode saved = decode(text);
         Map<Integer, Long> seen = new HashMap<>();
         try {
-            saved = saved.has("back") ? saved.path("back") : saved;
+            if (saved.has("back")) {
+                saved = saved.path("back");
+            }
             saved.path("seen")
                     .forEachEntry((partition, offset) -> seen.put(Integer.valueOf(partition), offset.asLong()));
         } catch (NumberFormatException e) {

@@ -55,13 +55,12 @@ public final class NewRecord {
      * and an {@link Optional} what it holds. A {@link TopicRecord} gives a copy with its key, headers and time.
      */
     public static NewRecord of(@Nullable Object value) {
-        if (value instanceof TopicRecord read) {
-            return copyOf(read);
-        }
-        if (value instanceof Optional<?> optional) {
-            return of(optional.orElse(null));
-        }
-        return value instanceof NewRecord record ? record : new NewRecord(value, null, NO_OTHERS);
+        return switch (value) {
+            case TopicRecord read -> copyOf(read);
+            case Optional<?> optional -> of(optional.orElse(null));
+            case NewRecord record -> record;
+            case null, default -> new NewRecord(value, null, NO_OTHERS);
+        };
     }
 
     private static NewRecord copyOf(TopicRecord read) {
@@ -108,7 +107,9 @@ public final class NewRecord {
             size += ofKey.size();
         }
         // The frame has room for the header of a text.
-        size += others.has("headers") ? Values.utf8(others.toString()).length : 0;
+        if (others.has("headers")) {
+            size += Values.utf8(others.toString()).length;
+        }
         ObjectNode all = ofValue.needsTextHeader() ? header(Values.TEXT_HEADER, "").others : others;
         String rest = all.isEmpty() ? "}" : "," + all.toString().substring(1);
         return new Encoded(line.append(rest).toString(), size);
@@ -143,7 +144,10 @@ public final class NewRecord {
                 time.isTextual()
                         ? Instant.parse(time.asText()).toEpochMilli()
                         : time.asLong(System.currentTimeMillis()));
-        return deliveryCount > 0 ? fields.put("delivery_count", deliveryCount) : fields;
+        if (deliveryCount > 0) {
+            fields.put("delivery_count", deliveryCount);
+        }
+        return fields;
     }
 
     private static Part part(@Nullable Object given, Form form, Optional<String> subject) {

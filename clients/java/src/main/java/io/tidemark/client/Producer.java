@@ -132,9 +132,10 @@ public final class Producer implements AutoCloseable {
         for (List<Line> batch = nextAfter(List.of()); !batch.isEmpty(); batch = nextAfter(batch)) {
             boolean wasSound = writer.cause().isEmpty();
             writer.store(batch);
-            writer.cause()
-                    .filter(cause -> wasSound)
-                    .ifPresent(cause -> Api.LOG.log(Level.WARNING, "The producer has stopped: " + cause.message()));
+            if (wasSound) {
+                writer.cause()
+                        .ifPresent(cause -> Api.LOG.log(Level.WARNING, "The producer has stopped: " + cause.message()));
+            }
         }
     }
 

@@ -88,7 +88,11 @@ public final class Query {
     private Query withTime(String field, JsonNode time, boolean moves) {
         return with(copy -> {
             copy.selection.set(field, time);
-            var _ = moves ? copy.moving.add(field) : copy.moving.remove(field);
+            if (moves) {
+                copy.moving.add(field);
+            } else {
+                copy.moving.remove(field);
+            }
         });
     }
 

@@ -173,9 +173,12 @@ public final class Queue {
         String route = path + "/deliveries:receive";
         long waitMs = query.maxWaitMs().orElse(0L);
         Thread caller = Thread.currentThread();
-        byte[] response = waitMs > 0
-                ? api.poll(route, Map.of(), WireJson.tree(query), waitMs, () -> isStopped || caller.isInterrupted())
-                : api.send("POST", route, query, time.orElse(api.timeout()));
+        byte[] response;
+        if (waitMs > 0) {
+            response = api.poll(route, Map.of(), WireJson.tree(query), waitMs, () -> isStopped || caller.isInterrupted());
+        } else {
+            response = api.send("POST", route, query, time.orElse(api.timeout()));
+        }
         return api.parse(response, DeliveryList.class);
     }
 

@@ -84,7 +84,7 @@ final class Reader implements Iterator<TopicRecord> {
     @Override
     public boolean hasNext() {
         while (left > 0 && !pages.isClosed()) {
-            if (page.isPresent() && skipToNewRecord(page.get())) {
+            if (advanceInPage()) {
                 return true;
             }
             if (!turnPage()) {
@@ -98,7 +98,11 @@ final class Reader implements Iterator<TopicRecord> {
     @Override
     public TopicRecord next() {
         // A close from another thread must not take back what hasNext has promised.
-        if (!(left > 0 && page.isPresent() && skipToNewRecord(page.get())) && !hasNext()) {
+        boolean isOnRecord = false;
+        if (left > 0) {
+            isOnRecord = advanceInPage();
+        }
+        if (!isOnRecord && !hasNext()) {
             throw new NoSuchElementException();
         }
         Current current = page.orElseThrow();
@@ -117,8 +121,12 @@ final class Reader implements Iterator<TopicRecord> {
         position = () -> cursors.after(count);
     }
 
-    /** Returns false at the end of the page. */
-    private boolean skipToNewRecord(Current current) {
+    /** Skips the records that were already returned. Returns false at the end of the page, or if there is none. */
+    private boolean advanceInPage() {
+        if (page.isEmpty()) {
+            return false;
+        }
+        Current current = page.get();
         for (; done < current.page().records().size(); moveTo(current.cursors(), done + 1)) {
             ReadRecord fields = current.page().records().get(done);
             int partition = fields.partition();
@@ -183,7 +191,9 @@ final class Reader implements Iterator<TopicRecord> {
         moveTo(cursors, 0);
         // It begins when the program has gone on to a second page, so a small read costs no further request.
         int size = fetched.records().size();
-        pagesWithRecords += size > 0 ? 1 : 0;
+        if (size > 0) {
+            pagesWithRecords++;
+        }
         boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
         if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.splits().takesOver(fetched, Long.MAX_VALUE)) {
             pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));

@@ -189,8 +189,11 @@ public final class Tidemark implements AutoCloseable {
                         signer.orElse(AwsSignature::in).apply(region),
                         "Your AWS identity needs the IAM permission execute-api:Invoke for this" + " call, and credentials that have not expired.");
             }
-            return user.or(() -> variable("TIDEMARK_USER").filter(name -> token.isEmpty() && region.isEmpty()))
-                    .map(name -> withPassword(base, name))
+            Optional<String> userName = user;
+            if (user.isEmpty() && token.isEmpty() && region.isEmpty()) {
+                userName = variable("TIDEMARK_USER");
+            }
+            return userName.map(name -> withPassword(base, name))
                     .or(() -> bearer.map(supplier -> new Login(
                             token.isPresent() ? Credentials.token(supplier).renewable() : Credentials.token(supplier),
                             "The token has expired, is not valid, or lacks the scope for this call.")))

@@ -72,27 +72,22 @@ final class Values {
 
     /** Takes data out of the wrappers in which a record that was read gives it. */
     static @Nullable Object unwrapped(@Nullable Object data) {
-        if (data instanceof Optional<?> optional) {
-            return unwrapped(optional.orElse(null));
-        }
-        if (OptionalInt.empty().equals(data)
-                || OptionalLong.empty().equals(data)
-                || OptionalDouble.empty().equals(data)) {
-            return null;
-        }
-        if (data instanceof ByteBuffer buffer) {
-            byte[] bytes = new byte[buffer.remaining()];
-            buffer.duplicate().get(bytes);
-            return bytes;
-        }
-        if (data instanceof JsonNode node) {
-            return unwrapped(node);
-        }
-        if (data instanceof Future || data instanceof CompletionStage || data instanceof InputStream) {
-            throw new IllegalArgumentException(
-                    "A " + data.getClass().getSimpleName() + " cannot be written as data. Pass its result or its bytes.");
-        }
-        return data;
+        return switch (data) {
+            case Optional<?> optional -> unwrapped(optional.orElse(null));
+            case OptionalInt number when number.isEmpty() -> null;
+            case OptionalLong number when number.isEmpty() -> null;
+            case OptionalDouble number when number.isEmpty() -> null;
+            case ByteBuffer buffer -> {
+                byte[] bytes = new byte[buffer.remaining()];
+                buffer.duplicate().get(bytes);
+                yield bytes;
+            }
+            case JsonNode node -> unwrapped(node);
+            case Future<?> _, CompletionStage<?> _, InputStream _ ->
+                    throw new IllegalArgumentException("A " + data.getClass().getSimpleName()
+                    + " cannot be written as data. Pass its result or its bytes.");
+            case null, default -> data;
+        };
     }
 
     private static @Nullable Object unwrapped(JsonNode node) {

@@ -55,7 +55,11 @@ final class Warnings {
     }
 
     private static void once(Object subject, String message) {
-        if (WARNED.size() < MAX_REMEMBERED && WARNED.add(subject)) {
+        if (WARNED.size() >= MAX_REMEMBERED) {
+            return;
+        }
+        boolean isFirst = WARNED.add(subject);
+        if (isFirst) {
             Api.LOG.log(Level.WARNING, message);
         }
     }

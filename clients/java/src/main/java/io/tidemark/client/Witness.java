@@ -46,7 +46,10 @@ final class Witness implements Condition.Basis {
             topicId = page.fields().topicId();
             firstLoop.updateAndGet(first -> first.or(() -> Optional.of(this)));
         }
-        for (ReadRecord record : hasKey ? page.records() : List.<ReadRecord>of()) {
+        if (!hasKey) {
+            return;
+        }
+        for (ReadRecord record : page.records()) {
             partitions.add(record.partition());
             keys.add(record.key().stored().map(Base64.getEncoder()::encodeToString));
         }

@@ -134,7 +134,8 @@ final class Worker {
             synchronized (late.thread()) {
                 late.thread().get().ifPresent(Thread::interrupt);
             }
-            if (++hanging == MAX_HANGING) {
+            hanging++;
+            if (hanging == MAX_HANGING) {
                 Api.LOG.log(
                         Level.WARNING,
                         MAX_HANGING + " handlers are hanging. The worker receives no records until one of them returns.");
@@ -186,7 +187,9 @@ final class Worker {
 
     private void note(Outcome outcome) {
         boolean isLate = !letGo(outcome.call());
-        hanging -= isLate ? 1 : 0;
+        if (isLate) {
+            hanging--;
+        }
         // A handler that catches its interrupt returns without its work.
         unsent.add(
                 isLate && outcome.type() == AcknowledgementData.Type.ACCEPT

@@ -147,7 +147,9 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
 
     /** Fails a record that cannot be encoded, and the others of its request. */
     void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Line> others) {
-        culprit = cause.isEmpty() ? OptionalLong.of(number) : culprit;
+        if (cause.isEmpty()) {
+            culprit = OptionalLong.of(number);
+        }
         fail(number, record, new Problem("The record cannot be written: " + problem.getMessage()));
         others.forEach(line -> fail(line, new Problem("It was not sent, because another record in its request has failed.")));
     }
@@ -249,7 +251,10 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
         isKeyReused |= isOtherNumber;
         hasKeyOtherRecords |= isOtherNumber || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
         hasMetEarlierCall |= hasKeyOtherRecords;
-        return super.problemIn(isOtherNumber ? ((ObjectNode) report).put("message", OTHER_NUMBER) : report);
+        if (isOtherNumber) {
+            ((ObjectNode) report).put("message", OTHER_NUMBER);
+        }
+        return super.problemIn(report);
     }
 
     private void fail(Line line, Problem problem) {

@@ -345,12 +345,12 @@ public final class ConsumerGroupHttpApi {
 
     private static HttpError error(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof GroupIdNotFoundException || failure instanceof UnknownTopicOrPartitionException) {
-            return new HttpError(40400, message);
-        }
-        if (failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException) {
-            return new HttpError(40900, "The group has active members. Stop them first, and then try again.");
-        }
-        return failure instanceof RetriableException ? HttpError.unavailable(message) : new HttpError(50000, message);
+        return switch (failure) {
+            case GroupIdNotFoundException _, UnknownTopicOrPartitionException _ -> new HttpError(40400, message);
+            case UnknownMemberIdException _, GroupNotEmptyException _ ->
+                    new HttpError(40900, "The group has active members. Stop them first, and then try again.");
+            case RetriableException _ -> HttpError.unavailable(message);
+            default -> new HttpError(50000, message);
+        };
     }
 }

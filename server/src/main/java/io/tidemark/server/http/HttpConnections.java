@@ -90,7 +90,11 @@ final class HttpConnections {
     /** Notes that a user has logged in on this connection. */
     void loggedIn(HttpConnection carrier) {
         Connection connection = channel(carrier).pipeline().get(Connection.class);
-        if (connection != null && strangers.remove(connection)) {
+        if (connection == null) {
+            return;
+        }
+        boolean wasStranger = strangers.remove(connection);
+        if (wasStranger) {
             connection.strangerBytes = 0;
             connection.count();
         }

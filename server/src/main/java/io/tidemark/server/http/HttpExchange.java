@@ -333,8 +333,11 @@ final class HttpExchange {
             return;
         }
         boolean isPart = reply.is(MediaType.EVENTS);
-        if (reply.next().isPresent() && unfinished.isEmpty() && !tryToGoOn(reply, isPart)) {
-            return;
+        if (reply.next().isPresent() && unfinished.isEmpty()) {
+            boolean mayContinue = tryToGoOn(reply, isPart);
+            if (!mayContinue) {
+                return;
+            }
         }
         if (isPart) {
             sendPart(reply);

@@ -20,7 +20,11 @@ final class WorkerPool extends ThreadPoolExecutor {
     /** Queues a task, because the pool cannot start another thread. */
     private static void enqueue(Runnable task, ThreadPoolExecutor pool) {
         pool.getQueue().add(task);
-        if (pool.isShutdown() && pool.remove(task)) {
+        if (!pool.isShutdown()) {
+            return;
+        }
+        boolean wasStillQueued = pool.remove(task);
+        if (wasStillQueued) {
             throw new RejectedExecutionException("the server is stopping");
         }
     }

@@ -89,7 +89,7 @@ final class GuardedAccessStoreTest {
     private static boolean someoneMayAlter(AccessRules rules, boolean acceptsTokens) {
         return Stream.concat(
                         rules.users().keySet().stream(),
-                        Stream.of("jwt:job", "jwt:other").filter(name -> acceptsTokens))
+                        acceptsTokens ? Stream.of("jwt:job", "jwt:other") : Stream.<String>empty())
                 .map(name -> rules.of(name, NetUtil.createInetAddressFromIpAddressString(CALLER)))
                 .anyMatch(user -> Stream.of(AclOperation.ALTER, AclOperation.DESCRIBE)
                         .allMatch(needed -> user.allowsQuietly(needed, ResourceType.CLUSTER, Resource.CLUSTER_NAME)));

@@ -23,7 +23,13 @@ final class FairnessTest {
     }
 
     private static long open(WaitingRequests streams, String user) {
-        return IntStream.range(0, 100).filter(i -> streams.tryAdd(user)).count();
+        long opened = 0;
+        for (int i = 0; i < 100; i++) {
+            if (streams.tryAdd(user)) {
+                opened++;
+            }
+        }
+        return opened;
     }
 
     @Test

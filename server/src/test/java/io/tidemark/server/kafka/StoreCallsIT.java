@@ -163,7 +163,9 @@ final class StoreCallsIT {
             for (int i = 0; i <= 16 * seals; i++) {
                 producer.send(new ProducerRecord<>("tail", 0, "key", "value")).get();
                 assertThat(consumer.poll(ConditionWaiter.PATIENCE)).hasSize(1);
-                before = i == 0 ? calls.count() : before;
+                if (i == 0) {
+                    before = calls.count();
+                }
             }
 
             assertThat(calls.calls().stream().skip(before))

@@ -163,9 +163,10 @@ final class StoreFaultsIT {
             AtomicInteger calls = new AtomicInteger();
             faults.withCause(cause).loseIf(call -> {
                 int current = calls.incrementAndGet();
-                return current == number
-                        ? Optional.of(loss)
-                        : Optional.of(Loss.NO_EFFECT).filter(later -> lasts && current > number);
+                if (current == number) {
+                    return Optional.of(loss);
+                }
+                return lasts && current > number ? Optional.of(Loss.NO_EFFECT) : Optional.empty();
             });
         }
     }

@@ -97,7 +97,7 @@ final class LogSwitchTest {
     private RestorableLog switchAfterThreeRecords(boolean isOldDeleted) {
         RestorableLog restored = live.restoreAs("restored");
         live.append(10, "k1", "k2", "k3");
-        restored.switchFrom(Optional.of(live).filter(any -> !isOldDeleted));
+        restored.switchFrom(isOldDeleted ? Optional.empty() : Optional.of(live));
         return restored;
     }
 
@@ -324,7 +324,7 @@ final class LogSwitchTest {
         RestorableLog restored = live.restoreAs("restored");
         live.append(10, "k1", "k2", "k3");
         Optional<String> token = follow(live, Optional.empty()).nextToken();
-        restored.switchFrom(Optional.of(live).filter(any -> !isOldDeleted));
+        restored.switchFrom(isOldDeleted ? Optional.empty() : Optional.of(live));
         restored.append(10, "a", "b", "c", "d", "e");
 
         RangePage page = follow(restored, token);
@@ -396,11 +396,11 @@ final class LogSwitchTest {
         live.process().registryStore().addGuid(later.guid(), 1);
         long producer = newProducer(live);
 
-        restored.switchFrom(Optional.of(live).filter(any -> !isOldDeleted));
+        restored.switchFrom(isOldDeleted ? Optional.empty() : Optional.of(live));
 
         RegistryStore registry = restored.process().registryStore();
-        assertThat(registry.schema(1)).isEqualTo(Optional.of(later).filter(any -> !isOldDeleted));
-        assertThat(registry.idOf(later.guid())).isEqualTo(Optional.of(1).filter(any -> !isOldDeleted));
+        assertThat(registry.schema(1)).isEqualTo(isOldDeleted ? Optional.empty() : Optional.of(later));
+        assertThat(registry.idOf(later.guid())).isEqualTo(isOldDeleted ? Optional.empty() : Optional.of(1));
         assertThat(registry.schemaWithHighestId().orElseThrow().id()).isEqualTo(isOldDeleted ? 5_375_167 : 1);
         assertThat(newProducer(restored)).isGreaterThan(producer + ProducerIdBlock.SIZE);
         assertThat(restored.env.audit().findings()).isEmpty();

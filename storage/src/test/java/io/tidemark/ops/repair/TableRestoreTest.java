@@ -32,9 +32,11 @@ final class TableRestoreTest {
 
         @Override
         public Optional<Window> window() {
+            if (!isEnabled) {
+                return Optional.empty();
+            }
             Instant now = clock.instant();
-            return Optional.of(new Window(now.minus(Duration.ofDays(35)).plusMillis(1), now.minusSeconds(300)))
-                    .filter(any -> isEnabled);
+            return Optional.of(new Window(now.minus(Duration.ofDays(35)).plusMillis(1), now.minusSeconds(300)));
         }
 
         @Override

@@ -208,7 +208,10 @@ final class RedriveTest {
         env.answer(call -> {
             int index = call.values().indexOf(bad);
             handled.addAll(index < 0 ? call.values() : call.values().subList(0, isNamed ? index : 0));
-            return index < 0 ? HANDLED : new Answer.Failed(Optional.of(index).filter(any -> isNamed), "bad");
+            if (index < 0) {
+                return HANDLED;
+            }
+            return new Answer.Failed(isNamed ? Optional.of(index) : Optional.empty(), "bad");
         });
 
         redrive();

@@ -98,7 +98,7 @@ final class ConditionalWriter implements Runnable {
                     random.nextInt(3) == 0 ? Scope.PARTITION : Scope.KEY,
                     Math.max(0, history.end() - random.nextLong(behind + 1)));
             writes.add(write);
-            Optional<String> key = Optional.of(name + "/" + i).filter(any -> random.nextBoolean());
+            Optional<String> key = random.nextBoolean() ? Optional.of(name + "/" + i) : Optional.empty();
             boolean goesOn = true;
             for (int tries = 0; tries < MAX_TRIES && goesOn; tries++) {
                 boolean isSettled = send(write, key);

@@ -34,7 +34,7 @@ record DeliveryActor(
         if (random.nextInt(5) > 0) {
             starts.remove(start);
         }
-        return Optional.of(start).filter(kept -> random.nextInt(8) > 0);
+        return random.nextInt(8) > 0 ? Optional.of(start) : Optional.empty();
     }
 
     private void deliver(SubscriptionAndPartition partition) {

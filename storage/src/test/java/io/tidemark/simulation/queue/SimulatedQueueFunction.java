@@ -223,7 +223,7 @@ final class SimulatedQueueFunction implements Runnable {
         }
         model.count(List.of("failed call", "named record", "others handled").get(style));
         return new Answer.Failed(
-                Optional.of(failed.first()).filter(any -> style > 0), "failed", style == 2 ? failed : Set.of());
+                style > 0 ? Optional.of(failed.first()) : Optional.empty(), "failed", style == 2 ? failed : Set.of());
     }
 
     private boolean isMishap() {

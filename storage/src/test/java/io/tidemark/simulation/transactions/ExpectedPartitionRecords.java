@@ -100,9 +100,9 @@ final class ExpectedPartitionRecords {
     }
 
     private void takeBatch(StoredBatch stored, PartitionHead head) {
-        Optional<ProducerAndTransactionNumber> transaction = stored.producer()
-                .filter(idAndSequence -> stored.isTransactional())
-                .map(idAndSequence -> openOf(idAndSequence, head));
+        Optional<ProducerAndTransactionNumber> transaction = stored.isTransactional()
+                ? stored.producer().map(idAndSequence -> openOf(idAndSequence, head))
+                : Optional.empty();
         transaction.ifPresent(k -> takeInTransaction(k, stored.baseOffset()));
         List<StoredRecord> records = stored.records();
         records.forEach(found -> addRecord(found, stored.producer().isPresent()));

@@ -130,11 +130,12 @@ final class TransactionalProducer implements Runnable {
         Duration timeout = Duration.ofMillis(1_000 + random.nextInt(30_000));
         for (int sends = 0; sends < MAX_SENDS; sends++) {
             boolean named = current.isPresent() && random.nextBoolean();
+            Optional<ProducerEpoch> namedProducer = named ? current : Optional.empty();
             InitProducerIdParameters request = new InitProducerIdParameters(
                     Optional.of(transactionalId),
                     timeout,
-                    current.filter(known -> named).map(ProducerEpoch::producerId),
-                    current.filter(known -> named).map(known -> (int) known.epoch()));
+                    namedProducer.map(ProducerEpoch::producerId),
+                    namedProducer.map(known -> (int) known.epoch()));
             // The allocator of producer ids holds a lock during its store call, so only one actor may use it.
             SimulatedProcess unshared = processes.get(0);
             Optional<ResultOrError<ProducerEpoch>> answer = unshared.ask(log -> log.initProducer(request));

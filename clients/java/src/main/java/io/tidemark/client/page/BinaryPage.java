@@ -117,7 +117,9 @@ public final class BinaryPage {
             ObjectNode header = headers.addObject().put("name", part.payload().shown());
             Payload value = part.payload();
             header.put("value", value.isNull() ? null : value.base64());
-            value.text().filter(any -> !value.isNull()).ifPresent(text -> header.put("text", text));
+            if (!value.isNull()) {
+                value.text().ifPresent(text -> header.put("text", text));
+            }
         }
         return headers;
     }

@@ -58,8 +58,9 @@ public record Page(
         List<ReadRecord> records = new ArrayList<>();
         try (JsonParser json = JSON.createParser(answer)) {
             json.nextToken();
-            for (String name; (name = json.nextFieldName()) != null; ) {
-                if (json.nextToken() == JsonToken.START_ARRAY && name.equals("data")) {
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                JsonToken token = json.nextToken();
+                if (token == JsonToken.START_ARRAY && name.equals("data")) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
                         records.add(ReadRecord.read(json, answer));
                     }

@@ -56,7 +56,7 @@ public record ReadRecord(
         Optional<Decoded> decodedKey = Optional.empty();
         Optional<Decoded> decodedValue = Optional.empty();
         ObjectNode others = null;
-        for (String name; (name = json.nextFieldName()) != null; ) {
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             json.nextToken();
             switch (name) {
                 case "partition_id" -> partition = json.getValueAsInt();
@@ -72,8 +72,12 @@ public record ReadRecord(
                     String text = textUpToHere(json.skipChildren(), source, start);
                     headers = text.equals("[]") ? Payload.NONE : Payload.of(text);
                 }
-                default ->
-                    others = (others == null ? NO_OTHERS.objectNode() : others).set(name, json.readValueAsTree());
+                default -> {
+                    if (others == null) {
+                        others = NO_OTHERS.objectNode();
+                    }
+                    others.set(name, json.readValueAsTree());
+                }
             }
         }
         return new ReadRecord(
@@ -91,7 +95,7 @@ public record ReadRecord(
         String data = null;
         boolean isBase64 = false;
         if (json.isExpectedStartObjectToken()) {
-            for (String name; (name = json.nextFieldName()) != null; ) {
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
                 json.nextToken();
                 switch (name) {
                     case "type" -> isBase64 = json.getText().equals("BINARY");
@@ -110,7 +114,7 @@ public record ReadRecord(
         long start = json.currentTokenLocation().getByteOffset();
         Optional<String> data = Optional.empty();
         Optional<String> error = Optional.empty();
-        for (String name; (name = json.nextFieldName()) != null; ) {
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             json.nextToken();
             long from = json.currentTokenLocation().getByteOffset();
             json.skipChildren().finishToken();

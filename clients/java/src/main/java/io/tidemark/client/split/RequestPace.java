@@ -78,12 +78,21 @@ final class RequestPace {
     void failed(int halvingsAtStart, boolean isThrottled, long nowMs) {
         end();
         outageSinceMs = OptionalLong.of(outageSinceMs.orElse(nowMs));
-        if (halvingsAtStart == halvings && (isThrottled || ++failuresInRound * REQUESTS_PER_FAILURE > width())) {
+        if (halvingsAtStart != halvings) {
+            return;
+        }
+        if (!isThrottled) {
+            failuresInRound++;
+        }
+        if (isThrottled || failuresInRound * REQUESTS_PER_FAILURE > width()) {
             halvings++;
             beginRound();
             width = Math.max(1, width / 2);
-            safeWidth = halvingsInARow == 0 ? width : safeWidth;
-            nextStartMs = nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(halvingsInARow++, 10));
+            if (halvingsInARow == 0) {
+                safeWidth = width;
+            }
+            nextStartMs = nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(halvingsInARow, 10));
+            halvingsInARow++;
         }
     }
 

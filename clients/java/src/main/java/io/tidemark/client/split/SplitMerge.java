@@ -128,7 +128,12 @@ final class SplitMerge {
         while (!lanes.isEmpty()
                 && records.size() < wanted - (damage.isPresent() ? 1 : 0)
                 && (pageBytes < PAGE_BYTES || records.isEmpty())
-                && step(lanes.element())) {}
+                ) {
+                    boolean hasAdvanced = step(lanes.element());
+                    if (!hasAdvanced) {
+                        break;
+                    }
+                }
         if (isInLoss || !records.isEmpty() || !lost.isEmpty()) {
             return !isInLoss;
         }

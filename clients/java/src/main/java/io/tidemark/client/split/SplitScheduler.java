@@ -135,13 +135,18 @@ public final class SplitScheduler {
                 if (!split.isWaiting()) {
                     memoryBytes += split.memoryBytes();
                     startedBytes += split.bytes();
-                    doneBytes += split.hasEnded() ? split.bytes() : 0;
-                } else if (waiting++ == waitingBefore) {
+                    if (split.hasEnded()) {
+                        doneBytes += split.bytes();
+                    }
+                } else {
+                if (waiting == waitingBefore) {
                     Candidate own = new Candidate(split, depth);
                     mostUrgent = mostUrgent
                             .filter(other -> urgency.compare(other, own) < 0)
                             .or(() -> Optional.of(own));
                 }
+                waiting++;
+            }
             }
         }
     }

@@ -49,7 +49,9 @@ final class SplitSizes {
 
     /** A small page says little about the time of a full one. */
     void noteTime(Page page, long tookMs) {
-        quickestMs = page.sizeBytes() < CALLER_BYTES_PER_MS ? quickestMs : Math.min(quickestMs, tookMs);
+        if (page.sizeBytes() >= CALLER_BYTES_PER_MS) {
+            quickestMs = Math.min(quickestMs, tookMs);
+        }
     }
 
     /**

@@ -56,8 +56,10 @@ public final class Proxies {
         if (named != null) {
             // Without a login, Java's own selector finds this proxy.
             String port = property(prefix + "Port").orElse(url.getScheme().equals("https") ? "443" : "80");
-            return login.filter(any -> !named.isBlank())
-                    .map(user -> parse("The proxy of " + prefix + "Host", "http://" + user + named + ":" + port));
+            if (named.isBlank()) {
+                return Optional.empty();
+            }
+            return login.map(user -> parse("The proxy of " + prefix + "Host", "http://" + user + named + ":" + port));
         }
         if (entries(variable(environment, "no_proxy"))
                 .anyMatch(entry -> covers(entry, host) || covers(entry, host + ":" + url.getPort()))) {

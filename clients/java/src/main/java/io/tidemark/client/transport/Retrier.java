@@ -165,7 +165,9 @@ public final class Retrier {
         String text = new String(answer.body(), StandardCharsets.UTF_8);
         for (String name : Set.of("Authorization", "X-Amz-Security-Token")) {
             String secret = login.get(name);
-            text = secret == null ? text : text.replace(secret.substring(secret.lastIndexOf(' ') + 1), "…");
+            if (secret != null) {
+                text = text.replace(secret.substring(secret.lastIndexOf(' ') + 1), "…");
+            }
         }
         int status = answer.status();
         boolean isOwn = text.contains("\"error_code\"");

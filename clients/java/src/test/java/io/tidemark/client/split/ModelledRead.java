@@ -89,7 +89,9 @@ final class ModelledRead {
             scheduler.start(nowMs).ifPresent(this::start);
             long nextMs = running.isEmpty() ? Long.MAX_VALUE : running.element().endMs();
             for (long timerMs : List.of(callerMs, scheduler.nextStartMs())) {
-                nextMs = timerMs > nowMs ? Math.min(nextMs, timerMs) : nextMs;
+                if (timerMs > nowMs) {
+                    nextMs = Math.min(nextMs, timerMs);
+                }
             }
             if (nextMs == Long.MAX_VALUE) {
                 throw new IllegalStateException("the read is stuck");

@@ -56,7 +56,11 @@ public final class CreateTopicsApi {
                 continue;
             }
             boolean isRepeated = request.data().topics().findAll(topic.name()).size() > 1;
-            response.topics().add(isRepeated ? repeated(topic) : createIfAllowed(request, topic, source));
+            if (isRepeated) {
+                response.topics().add(repeated(topic));
+            } else {
+                response.topics().add(createIfAllowed(request, topic, source));
+            }
         }
         return new CreateTopicsResponse(response);
     }
@@ -116,7 +120,10 @@ public final class CreateTopicsApi {
             return failed(topic, misassigned.get().error(), misassigned.get().message());
         }
         NewTopic wanted = new NewTopic(topic.name(), Optional.of(partitions), configs, Optional.of(factor));
-        return result(topic, request.data().validateOnly() ? topics.validate(wanted) : topics.create(wanted));
+        if (request.data().validateOnly()) {
+            return result(topic, topics.validate(wanted));
+        }
+        return result(topic, topics.create(wanted));
     }
 
     private Optional<ApiError> checkAssignments(CreatableTopic topic, int factor) {
@@ -132,11 +139,14 @@ public final class CreateTopicsApi {
     }
 
     private static CreatableTopicResult result(CreatableTopic topic, ResultOrError<Topic> answer) {
-        if (answer instanceof ResultOrError.Failure<Topic> refused) {
-            KafkaErrorDetails refusal = refused.details();
-            return failed(topic, Errors.forCode(refusal.error().code()), refusal.message());
-        }
-        Topic created = ((ResultOrError.Success<Topic>) answer).value();
+        return switch (answer) {
+            case ResultOrError.Success(var created) -> succeeded(topic, created);
+            case ResultOrError.Failure(var refusal) ->
+                    failed(topic, Errors.forCode(refusal.error().code()), refusal.message());
+        };
+    }
+
+    private static CreatableTopicResult succeeded(CreatableTopic topic, Topic created) {
         List<CreatableTopicConfigs> configs = created.config().described().stream()
                 .map(config -> config(created, config))
                 .toList();

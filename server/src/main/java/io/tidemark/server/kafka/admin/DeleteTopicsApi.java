@@ -34,11 +34,11 @@ public final class DeleteTopicsApi {
                 .setResponses(new DeletableTopicResultCollection(request.numberOfTopics() + 1));
         Set<DeleteTopicState> repeated = AdminErrors.repeated(request.topics(), topic -> topic);
         for (DeleteTopicState topic : new LinkedHashSet<>(request.topics())) {
-            response.responses()
-                    .add(
-                            repeated.contains(topic)
-                                    ? invalid(topic, AdminErrors.REPEATED)
-                                    : delete(topic, source.entries()));
+            if (repeated.contains(topic)) {
+                response.responses().add(invalid(topic, AdminErrors.REPEATED));
+            } else {
+                response.responses().add(delete(topic, source.entries()));
+            }
         }
         return new DeleteTopicsResponse(response);
     }
@@ -48,7 +48,10 @@ public final class DeleteTopicsApi {
         if (hasId == (topic.name() != null)) {
             return invalid(topic, "Specify either the topic name or the topic id.");
         }
-        return hasId ? deleteById(topic, permissions) : result(topic, deleteByName(topic.name(), permissions));
+        if (hasId) {
+            return deleteById(topic, permissions);
+        }
+        return result(topic, deleteByName(topic.name(), permissions));
     }
 
     private DeletableTopicResult deleteById(DeleteTopicState topic, EntryPermissions permissions) {

@@ -121,9 +121,12 @@ public final class MetadataApi {
      * each broker for its groups would hear from one server twice.
      */
     private Optional<Broker> bootstrapBroker(List<Broker> brokers, ClientRequestContext source) {
+        if (settings.bootstrapAddress().isEmpty()
+                || !ClientSoftware.mayForgetBootstrapAddress(source.context())
+                || OWN_CLIENT_ID.equals(source.context().clientId())) {
+            return Optional.empty();
+        }
         return settings.bootstrapAddress()
-                .filter(address -> ClientSoftware.mayForgetBootstrapAddress(source.context()))
-                .filter(address -> !OWN_CLIENT_ID.equals(source.context().clientId()))
                 .map(address -> new Broker(
                         servers.self().clusterId(), Broker.BOOTSTRAP_ID, address.getHostString(), address.getPort()))
                 .filter(bootstrap -> brokers.stream().noneMatch(bootstrap::isAt));

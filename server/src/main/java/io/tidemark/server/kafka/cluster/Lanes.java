@@ -61,7 +61,9 @@ public record Lanes(int wanted) {
         int bits = lane;
         for (int i = 0; bits != 0; i++) {
             if (isLetter(name[i])) {
-                name[i] = bits % 2 == 0 ? name[i] : otherCase(name[i]);
+                if (bits % 2 != 0) {
+                    name[i] = otherCase(name[i]);
+                }
                 bits /= 2;
             }
         }

@@ -19,20 +19,19 @@ final class CoordinatorErrorTexts {
     private CoordinatorErrorTexts() {}
 
     static void shorten(ApiMessage response) {
-        if (response instanceof DescribeGroupsResponseData classic) {
-            classic.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
-        } else if (response instanceof ConsumerGroupDescribeResponseData consumer) {
-            consumer.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
-        } else if (response instanceof ShareGroupDescribeResponseData share) {
-            share.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
-        } else if (response instanceof StreamsGroupDescribeResponseData streams) {
-            streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
-        } else if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat) {
-            heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
-        } else if (response instanceof ShareGroupHeartbeatResponseData heartbeat) {
-            heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
-        } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
-            heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+        switch (response) {
+            case DescribeGroupsResponseData classic ->
+                    classic.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+            case ConsumerGroupDescribeResponseData consumer ->
+                    consumer.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+            case ShareGroupDescribeResponseData share ->
+                    share.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+            case StreamsGroupDescribeResponseData streams ->
+                    streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+            case ConsumerGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+            case ShareGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+            case StreamsGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+            default -> {}
         }
     }
 }

@@ -48,9 +48,9 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     /**
      * The transaction in which this thread is committing consumer offsets. Kafka's group coordinator cannot pass it to
-     * this class as an argument, so {@link #inTransaction} stores it here.
+     * this class as an argument, so {@link #inTransaction} binds it here.
      */
-    private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Transaction> CURRENT = ScopedValue.newInstance();
 
     /** The transactions of all offset commits that the coordinator is still working on. */
     private final Map<VerificationGuard, Transaction> transactions = Collections.synchronizedMap(new WeakHashMap<>());
@@ -71,12 +71,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     /** Runs code that commits consumer offsets, and makes these offsets a part of the given transaction. */
     <T> T inTransaction(Transaction transaction, Supplier<T> call) {
-        CURRENT.set(transaction);
-        try {
-            return call.get();
-        } finally {
-            CURRENT.remove();
-        }
+        return ScopedValue.where(CURRENT, transaction).call(call::get);
     }
 
     /**
@@ -108,25 +103,30 @@ final class CoordinatorLogWriter implements PartitionWriter {
         Optional<Transaction> transaction =
                 batch.isTransactional() ? Optional.ofNullable(transactions.get(guard)) : Optional.empty();
         boolean isFirst = partition.openTransactions().isEmpty();
-        boolean isNew = transaction.isPresent() && partition.openTransactions().add(batch.producerId());
+        boolean isNew = false;
+        if (transaction.isPresent()) {
+            isNew = partition.openTransactions().add(batch.producerId());
+        }
         List<CoordinatorRecord> decoded = new ArrayList<>();
         batch.forEach(record -> decoded.add(OffsetRecords.decode(record)));
         ResultOrError<BatchAppendResult> appended = append(partition, partition.leaderToken(), records, transaction);
-        if (appended instanceof ResultOrError.Failure<BatchAppendResult> refused) {
-            if (isNew) {
-                partition.openTransactions().remove(batch.producerId());
+        return switch (appended) {
+            case ResultOrError.Failure(var refusal) -> {
+                if (isNew) {
+                    partition.openTransactions().remove(batch.producerId());
+                }
+                yield refused(partition, refusal, decoded);
             }
-            return refused(partition, refused.details(), decoded);
-        }
-        decoded.forEach(record -> partition.count(batch.producerId(), record));
-        if (isFirst) {
-            // No transaction was open before this batch, so the coordinator has seen all earlier commit and abort
-            // markers that it needs. TransactionEndNotifier can start its next search for markers at this batch.
-            partition.markersReadTo(((ResultOrError.Success<BatchAppendResult>) appended)
-                    .value()
-                    .baseOffset());
-        }
-        return partition.written(count);
+            case ResultOrError.Success(var stored) -> {
+                decoded.forEach(record -> partition.count(batch.producerId(), record));
+                if (isFirst) {
+                    // No transaction was open before this batch, so the coordinator has seen all earlier commit and
+                    // abort markers that it needs. TransactionEndNotifier can start its next search at this batch.
+                    partition.markersReadTo(stored.baseOffset());
+                }
+                yield partition.written(count);
+            }
+        };
     }
 
     /** Deletes stored records that the coordinator has not loaded. Call this before it can write to the partition. */

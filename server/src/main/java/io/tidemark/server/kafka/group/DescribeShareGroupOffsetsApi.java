@@ -52,9 +52,12 @@ final class DescribeShareGroupOffsetsApi {
         for (DescribeShareGroupOffsetsRequestGroup group : request.groups()) {
             if (!source.entries().allows(GROUP, group.groupId())) {
                 response.groups().add(refused(group, source.entries().denial(GROUP)));
-            } else if (group.topics() != null || askedForAll.add(group.groupId())) {
-                allowed.add(group);
-            }
+            } else if (group.topics() != null) {
+            allowed.add(group);
+        } else if (!askedForAll.contains(group.groupId())) {
+            askedForAll.add(group.groupId());
+            allowed.add(group);
+        }
         }
         Reading reading = new Reading(allowed, source);
         allowed.forEach(group -> response.groups().add(reading.describe(group)));
@@ -115,9 +118,9 @@ final class DescribeShareGroupOffsetsApi {
         private DescribeShareGroupOffsetsResponseTopic named(
                 String groupId, DescribeShareGroupOffsetsRequestTopic asked) {
             ApiError error = source.entries().check(TOPIC, asked.topicName()).orElse(ApiError.NONE);
-            Optional<QueueStatus> status = Optional.ofNullable(byGroupAndTopic.get(List.of(groupId, asked.topicName())))
-                    .filter(name -> error.isSuccess())
-                    .flatMap(this::status);
+            Optional<QueueStatus> status = error.isSuccess()
+                    ? Optional.ofNullable(byGroupAndTopic.get(List.of(groupId, asked.topicName()))).flatMap(this::status)
+                    : Optional.empty();
             List<QueueStatus.Partition> known =
                     status.map(QueueStatus::partitions).orElse(List.of());
             DescribeShareGroupOffsetsResponseTopic topic = new DescribeShareGroupOffsetsResponseTopic()

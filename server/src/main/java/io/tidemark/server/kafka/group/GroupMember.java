@@ -24,34 +24,22 @@ record GroupMember(String groupId, String memberId, Protocol protocol) {
 
     /** Returns the member that a record describes, if it describes one. */
     static Optional<GroupMember> of(ApiMessage key) {
-        if (key instanceof ConsumerGroupCurrentMemberAssignmentKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
-        }
-        if (key instanceof ConsumerGroupTargetAssignmentMemberKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
-        }
-        if (key instanceof ConsumerGroupMemberMetadataKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
-        }
-        if (key instanceof StreamsGroupCurrentMemberAssignmentKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
-        }
-        if (key instanceof StreamsGroupTargetAssignmentMemberKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
-        }
-        if (key instanceof StreamsGroupMemberMetadataKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
-        }
-        if (key instanceof ShareGroupCurrentMemberAssignmentKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
-        }
-        if (key instanceof ShareGroupTargetAssignmentMemberKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
-        }
-        if (key instanceof ShareGroupMemberMetadataKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
-        }
-        return Optional.empty();
+        return switch (key) {
+            case ConsumerGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
+            case ConsumerGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
+            case ConsumerGroupMemberMetadataKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
+            case StreamsGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
+            case StreamsGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
+            case StreamsGroupMemberMetadataKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
+            case ShareGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.SHARE);
+            case ShareGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.SHARE);
+            case ShareGroupMemberMetadataKey member -> of(member.groupId(), member.memberId(), Protocol.SHARE);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<GroupMember> of(String groupId, String memberId, Protocol protocol) {
+        return Optional.of(new GroupMember(groupId, memberId, protocol));
     }
 
     /** Returns the key of the record that is written first and deleted last. */

@@ -54,80 +54,59 @@ record GroupPart(
     /** Returns the part for a record that is no offset and no tombstone. */
     static GroupPart of(ApiMessage key, ApiMessage value) {
         long bytes = RECORD_BYTES + COPIES * sizeOf(key);
-        if (value instanceof ConsumerGroupTargetAssignmentMemberValue target) {
-            return assigned(bytes, target.topicPartitions().stream().map(TopicPartition::partitions));
-        }
-        if (value instanceof ConsumerGroupCurrentMemberAssignmentValue current) {
-            return assigned(
-                    bytes,
-                    Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation())
-                            .flatMap(List::stream)
-                            .map(TopicPartitions::partitions));
-        }
-        if (value instanceof StreamsGroupTargetAssignmentMemberValue target) {
-            return assigned(
-                    bytes,
-                    Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks())
-                            .flatMap(List::stream)
-                            .map(StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions));
-        }
-        if (value instanceof StreamsGroupCurrentMemberAssignmentValue current) {
-            return assigned(
-                    bytes,
-                    Stream.of(current.activeTasks(), current.standbyTasks(), current.activeTasksPendingRevocation())
-                            .flatMap(List::stream)
-                            .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
-        }
-        if (value instanceof ShareGroupTargetAssignmentMemberValue target) {
-            return assigned(
-                    bytes,
-                    target.topicPartitions().stream()
-                            .map(ShareGroupTargetAssignmentMemberValue.TopicPartition::partitions));
-        }
-        if (value instanceof ShareGroupCurrentMemberAssignmentValue current) {
-            return assigned(
-                    bytes,
-                    current.assignedPartitions().stream()
-                            .map(ShareGroupCurrentMemberAssignmentValue.TopicPartitions::partitions));
-        }
-        if (value instanceof ShareGroupStatePartitionMetadataValue state) {
-            // It names each partition that the group has ever had, and stays when the members have left.
-            return ofBytes(bytes
-                    + Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
-                            .mapToLong(topic ->
-                                    TOPIC_BYTES + (long) topic.partitions().size() * SET_ENTRY_BYTES)
-                            .sum());
-        }
-        if (value instanceof ConsumerGroupRegularExpressionValue resolved) {
-            return new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
-        }
-        if (value instanceof GroupMetadataValue classic) {
-            return ofBytes(bytes
-                    + classic.members().stream()
-                            .mapToLong(member -> member.assignment().length)
-                            .sum());
-        }
-        bytes += COPIES * sizeOf(value);
-        if (value instanceof ConsumerGroupMemberMetadataValue member) {
-            String pattern = Objects.requireNonNullElse(member.subscribedTopicRegex(), "");
-            List<String> topics = member.subscribedTopicNames();
-            return new GroupPart(
-                    bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern), 0, topics, pattern, List.of());
-        }
-        if (value instanceof ShareGroupMemberMetadataValue member) {
-            List<String> topics = member.subscribedTopicNames();
-            return ofBytes(bytes + (long) topics.size() * TOPIC_BYTES).withTopics(topics);
-        }
-        if (value instanceof StreamsGroupTopologyValue topology) {
+        return switch (value) {
+            case ConsumerGroupTargetAssignmentMemberValue target ->
+                    assigned(bytes, target.topicPartitions().stream().map(TopicPartition::partitions));
+            case ConsumerGroupCurrentMemberAssignmentValue current ->
+                    assigned(bytes, Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation())
+                    .flatMap(List::stream)
+                    .map(TopicPartitions::partitions));
+            case StreamsGroupTargetAssignmentMemberValue target ->
+                    assigned(bytes, Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks())
+                    .flatMap(List::stream)
+                    .map(StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions));
+            case StreamsGroupCurrentMemberAssignmentValue current ->
+                    assigned(bytes, Stream.of(current.activeTasks(), current.standbyTasks(), current.activeTasksPendingRevocation())
+                    .flatMap(List::stream)
+                    .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
+            case ShareGroupTargetAssignmentMemberValue target ->
+                    assigned(bytes, target.topicPartitions().stream()
+                    .map(ShareGroupTargetAssignmentMemberValue.TopicPartition::partitions));
+            case ShareGroupCurrentMemberAssignmentValue current ->
+                    assigned(bytes, current.assignedPartitions().stream()
+                    .map(ShareGroupCurrentMemberAssignmentValue.TopicPartitions::partitions));
+            // This record names each partition that the group has ever had, and stays when the members have left.
+            case ShareGroupStatePartitionMetadataValue state ->
+                    ofBytes(bytes + Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
+                    .mapToLong(topic -> TOPIC_BYTES + (long) topic.partitions().size() * SET_ENTRY_BYTES)
+                    .sum());
+            case ConsumerGroupRegularExpressionValue resolved ->
+                    new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
+            case GroupMetadataValue classic ->
+                    ofBytes(bytes + classic.members().stream().mapToLong(member -> member.assignment().length).sum());
+            default -> ofMetadata(bytes + COPIES * sizeOf(value), value);
+        };
+    }
+
+    /** Returns the part for a record whose value is kept whole, such as a member's subscription or a topology. */
+    private static GroupPart ofMetadata(long bytes, ApiMessage value) {
+        return switch (value) {
+            case ConsumerGroupMemberMetadataValue member -> {
+                String pattern = Objects.requireNonNullElse(member.subscribedTopicRegex(), "");
+                List<String> topics = member.subscribedTopicNames();
+                yield new GroupPart(
+                        bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern), 0, topics, pattern, List.of());
+            }
+            case ShareGroupMemberMetadataValue member -> {
+                List<String> topics = member.subscribedTopicNames();
+                yield ofBytes(bytes + (long) topics.size() * TOPIC_BYTES).withTopics(topics);
+            }
             // A topology has many short lists and names.
-            return new GroupPart(
-                    bytes + 16 * sizeOf(value),
-                    0,
-                    List.of(),
-                    "",
+            case StreamsGroupTopologyValue topology ->
+                    new GroupPart(bytes + 16 * sizeOf(value), 0, List.of(), "",
                     topology.subtopologies().stream().map(GroupPart::sources).toList());
-        }
-        return ofBytes(bytes);
+            default -> ofBytes(bytes);
+        };
     }
 
     /**

@@ -76,7 +76,13 @@ final class OffsetMemory {
         if (record.key() instanceof OffsetCommitKey key) {
             long hash = hash(key.group(), key.topic(), key.partition());
             int size = size(key, record);
-            int growth = size - Objects.requireNonNullElse(size == 0 ? sizes.remove(hash) : sizes.put(hash, size), 0);
+            Integer previous;
+            if (size == 0) {
+                previous = sizes.remove(hash);
+            } else {
+                previous = sizes.put(hash, size);
+            }
+            int growth = size - Objects.requireNonNullElse(previous, 0);
             int groupsBefore = groupSizes.size();
             groupSizes.merge(key.group().hashCode(), (long) growth, Long::sum);
             groupSizes.remove(key.group().hashCode(), 0L);

@@ -48,8 +48,11 @@ final class OverloadFilter {
         }
         if (record.value() != null) {
             members.add(member);
-        } else if (record.key().equals(member.metadataKey()) && members.remove(member) && members.isEmpty()) {
-            leftOut.remove(member.groupId());
+        } else if (record.key().equals(member.metadataKey()) ) {
+            boolean wasLeftOut = members.remove(member);
+            if (wasLeftOut && members.isEmpty()) {
+                leftOut.remove(member.groupId());
+            }
         }
         return List.of();
     }

@@ -75,10 +75,13 @@ final class ShareOffsetChangeHandlers {
         }
         return describe(coordinator, groupId, source)
                 .thenApplyAsync(
-                        group -> refusal(group)
-                                .filter(error -> !ShareGroups.isUnused(group))
-                                .map(error -> refused(request, error))
-                                .orElseGet(() -> alterOffsets(request, source)),
+                        group -> {
+                            Optional<ApiError> error = refusal(group);
+                            if (error.isPresent() && !ShareGroups.isUnused(group)) {
+                                return refused(request, error.get());
+                            }
+                            return alterOffsets(request, source);
+                        },
                         workers);
     }
 

@@ -122,11 +122,9 @@ final class StreamsGroupHeartbeatApi {
             topic.configs().forEach(config -> configs.put(config.name(), config.value()));
             ResultOrError<Topic> created =
                     source.createTopic(topics, new NewTopic(topic.name(), Optional.of(topic.numPartitions()), configs));
-            boolean isFailed = created instanceof ResultOrError.Failure<Topic> refused
-                    && refused.details().error() != KafkaError.TOPIC_ALREADY_EXISTS;
-            if (isFailed) {
-                errors.add(topic.name() + ": "
-                        + ((ResultOrError.Failure<Topic>) created).details().message());
+            if (created instanceof ResultOrError.Failure(var refusal)
+                    && refusal.error() != KafkaError.TOPIC_ALREADY_EXISTS) {
+                errors.add(topic.name() + ": " + refusal.message());
             }
         }
         return errors;

@@ -23,27 +23,27 @@ public final class KafkaExceptionConverter {
     public static ApiException toKafka(Throwable failure, RequestContext context) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof KafkaStorageException storage) {
-            return retriable(context, String.valueOf(storage.getMessage()));
-        }
-        if (cause instanceof ApiException refused) {
-            return refused;
-        }
-        if (cause instanceof StoreUnavailableException unavailable) {
-            LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
-            return RetriedErrors.of(context.header.apiKey(), unavailable.kind()).exception(unavailable.advice());
-        }
-        if (cause instanceof CpuLimitException limit) {
-            String message = String.valueOf(limit.getMessage());
-            return limit.isBusy() ? retriable(context, message) : new InvalidRequestException(message);
-        }
-        if (cause instanceof RejectedExecutionException) {
-            LOG.debug("the server stopped during a request, request={}", context.header, cause);
-            return retriable(context, "The server is stopping.");
-        }
-        LOG.error("unexpected failure, request={}", context.header, cause);
-        return new UnknownServerException(
-                "The server failed unexpectedly. Your request is not the cause. The server log has the details.");
+        return switch (cause) {
+            case KafkaStorageException storage -> retriable(context, String.valueOf(storage.getMessage()));
+            case ApiException refused -> refused;
+            case StoreUnavailableException unavailable -> {
+                LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
+                yield RetriedErrors.of(context.header.apiKey(), unavailable.kind()).exception(unavailable.advice());
+            }
+            case CpuLimitException limit -> {
+                String message = String.valueOf(limit.getMessage());
+                yield limit.isBusy() ? retriable(context, message) : new InvalidRequestException(message);
+            }
+            case RejectedExecutionException _ -> {
+                LOG.debug("the server stopped during a request, request={}", context.header, cause);
+                yield retriable(context, "The server is stopping.");
+            }
+            default -> {
+                LOG.error("unexpected failure, request={}", context.header, cause);
+                yield new UnknownServerException(
+                        "The server failed unexpectedly. Your request is not the cause. The server log has the details.");
+            }
+        };
     }
 
     private static ApiException retriable(RequestContext context, String message) {

@@ -28,7 +28,10 @@ final class LoginTurns {
 
     /** Returns whether the client may do a step now. If not, it keeps its place, and must ask again in each poll. */
     boolean take(SocketAddress client, boolean isFirstStep) {
-        return isExempt(client) || (isFirstStep ? first : later).take(client);
+        if (isExempt(client)) {
+            return true;
+        }
+        return (isFirstStep ? first : later).take(client);
     }
 
     boolean isExempt(SocketAddress client) {

@@ -293,10 +293,14 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     }
 
     private void setMuted(String id, boolean isMuted) {
-        if (isMuted && muted.add(id)) {
-            selector.mute(id);
+        if (isMuted == muted.contains(id)) {
+            return;
         }
-        if (!isMuted && muted.remove(id)) {
+        if (isMuted) {
+            muted.add(id);
+            selector.mute(id);
+        } else {
+            muted.remove(id);
             selector.unmute(id);
         }
     }
@@ -308,7 +312,11 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         }
         try {
             Optional<Send> next = connection.nextToSend(time.milliseconds());
-            while (next.isPresent() && send(id, next.get())) {
+            while (next.isPresent()) {
+                boolean isSent = send(id, next.get());
+                if (!isSent) {
+                    break;
+                }
                 connection.sent();
                 next = connection.nextToSend(time.milliseconds());
             }

@@ -128,7 +128,9 @@ final class RepeatedKeys {
     }
 
     private void addRepeat(int number) {
-        steps += number == 0 ? 0 : stepsFor(number) - stepsFor(number - 1);
+        if (number != 0) {
+            steps += stepsFor(number) - stepsFor(number - 1);
+        }
         if (steps > MAX_STEPS) {
             throw new InvalidRequestException(
                     "the request repeats a topic, partition or group too often; list each only once");

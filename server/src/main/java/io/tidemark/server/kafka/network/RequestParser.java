@@ -139,12 +139,13 @@ final class RequestParser {
         }
 
         private void count() {
-            if (++fields > maxFields) {
+            fields++;
+            if (fields > maxFields) {
                 throw new InvalidRequestException(
                         maxFields == MAX_FIELDS
                                 ? "the request has more than " + MAX_FIELDS
                                         + " fields; request fewer partitions at once"
-                                : "other requests are using the memory that this request needs; try" + " again later");
+                                : "other requests are using the memory that this request needs; try again later");
             }
         }
 

@@ -57,7 +57,10 @@ final class ResponseMemory {
     }
 
     synchronized boolean tryTakeTurn(ApiKeys type) {
-        return hasRoomForLarge(0) && waiting.stream().noneMatch(next -> next.type() == type) && taken.add(type);
+        if (!hasRoomForLarge(0) || waiting.stream().anyMatch(next -> next.type() == type)) {
+            return false;
+        }
+        return taken.add(type);
     }
 
     /** Returns a future that completes when the caller has the turn. */

@@ -40,15 +40,15 @@ public final class DeleteRecordsApi {
     }
 
     private List<ResultOrError<Long>> delete(ResultOrError<TopicName> name, DeleteRecordsTopic topic) {
-        if (name instanceof ResultOrError.Failure<TopicName> refused) {
-            return topic.partitions().stream()
-                    .map(partition -> ResultOrError.<Long>failure(refused.details()))
-                    .toList();
-        }
-        List<PartitionDeletion> entries =
-                topic.partitions().stream().map(DeleteRecordsApi::entry).toList();
-        return deletions.delete(
-                new io.tidemark.log.DeleteRecordsRequest(((ResultOrError.Success<TopicName>) name).value(), entries));
+        return switch (name) {
+            case ResultOrError.Failure(var refusal) ->
+                    topic.partitions().stream().map(partition -> ResultOrError.<Long>failure(refusal)).toList();
+            case ResultOrError.Success(var topicName) -> {
+                List<PartitionDeletion> entries =
+                        topic.partitions().stream().map(DeleteRecordsApi::entry).toList();
+                yield deletions.delete(new io.tidemark.log.DeleteRecordsRequest(topicName, entries));
+            }
+        };
     }
 
     private static PartitionDeletion entry(DeleteRecordsPartition partition) {

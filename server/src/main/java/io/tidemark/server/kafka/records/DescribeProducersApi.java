@@ -53,16 +53,15 @@ public final class DescribeProducersApi {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         ResultOrError<List<ActiveProducer>> producers =
                 topic.then(name -> partitionStatus.producers(new TopicPartition(name, partition)));
-        if (producers instanceof ResultOrError.Success<List<ActiveProducer>> success) {
-            source.responseSize().add((long) success.value().size() * PRODUCER_BYTES);
-            return response.setActiveProducers(
-                    success.value().stream().map(DescribeProducersApi::state).toList());
-        }
-        KafkaErrorDetails refusal = ((ResultOrError.Failure<List<ActiveProducer>>) producers).details();
-        return response.setErrorCode(RetriedErrors.replacingStorageError(
-                                ApiKeys.DESCRIBE_PRODUCERS, refusal.error().code())
-                        .code())
-                .setErrorMessage(refusal.message());
+        return switch (producers) {
+            case ResultOrError.Success(var active) -> {
+                source.responseSize().add((long) active.size() * PRODUCER_BYTES);
+                yield response.setActiveProducers(active.stream().map(DescribeProducersApi::state).toList());
+            }
+            case ResultOrError.Failure(var refusal) ->
+                    response.setErrorCode(RetriedErrors.replacingStorageError(ApiKeys.DESCRIBE_PRODUCERS, refusal.error().code()).code())
+                    .setErrorMessage(refusal.message());
+        };
     }
 
     private static ProducerState state(ActiveProducer active) {

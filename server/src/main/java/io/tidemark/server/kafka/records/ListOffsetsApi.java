@@ -105,19 +105,16 @@ public final class ListOffsetsApi {
     private static ListOffsetsPartitionResponse partition(
             ListOffsetsRequest request, int partition, ResultOrError<OffsetLookupResult> answer) {
         ListOffsetsPartitionResponse response = new ListOffsetsPartitionResponse().setPartitionIndex(partition);
-        if (!(answer instanceof ResultOrError.Success<OffsetLookupResult> success)) {
-            return response.setErrorCode(((ResultOrError.Failure<OffsetLookupResult>) answer)
-                    .details()
-                    .error()
-                    .code());
-        }
-        OffsetLookupResult found = success.value();
-        response.setOffset(found.offset().orElse(-1L))
-                .setTimestamp(found.timestampMs().orElse(-1L));
-        // Older protocol versions have no leader epoch field. Setting it would make serialization fail.
-        if (request.version() >= FIRST_VERSION_WITH_LEADER_EPOCH) {
-            response.setLeaderEpoch(found.leaderEpoch().orElse(-1));
-        }
-        return response;
+        return switch (answer) {
+            case ResultOrError.Failure(var refusal) -> response.setErrorCode(refusal.error().code());
+            case ResultOrError.Success(var found) -> {
+                response.setOffset(found.offset().orElse(-1L)).setTimestamp(found.timestampMs().orElse(-1L));
+                // Older protocol versions have no leader epoch field. Setting it would make serialization fail.
+                if (request.version() >= FIRST_VERSION_WITH_LEADER_EPOCH) {
+                    response.setLeaderEpoch(found.leaderEpoch().orElse(-1));
+                }
+                yield response;
+            }
+        };
     }
 }

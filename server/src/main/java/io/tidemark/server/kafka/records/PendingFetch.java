@@ -142,7 +142,12 @@ final class PendingFetch {
         int next = 0;
         for (FetchRequest read : reads) {
             PartitionOffsets offsets = idle.get(read.partition());
-            answers.add(offsets == null ? fetched.get(next++) : FetchedBatches.none(offsets, read.offset()));
+            if (offsets == null) {
+                answers.add(fetched.get(next));
+                next++;
+            } else {
+                answers.add(FetchedBatches.none(offsets, read.offset()));
+            }
         }
         return answers;
     }

@@ -130,7 +130,9 @@ public final class ProduceApi {
         int sizeBytes = 0;
         for (TopicProduceData topic : request.data().topicData()) {
             for (PartitionProduceData data : topic.partitionData()) {
-                sizeBytes += data.records() instanceof MemoryRecords records ? records.sizeInBytes() : 0;
+                if (data.records() instanceof MemoryRecords records) {
+                    sizeBytes += records.sizeInBytes();
+                }
             }
         }
         return sizeBytes;
@@ -226,18 +228,17 @@ public final class ProduceApi {
     private static PartitionProduceResponse partition(
             short version, int partition, ResultOrError<BatchAppendResult> answer) {
         PartitionProduceResponse response = new PartitionProduceResponse().setIndex(partition);
-        if (answer instanceof ResultOrError.Success<BatchAppendResult> success) {
-            return response.setBaseOffset(success.value().baseOffset())
-                    .setLogAppendTimeMs(success.value().logAppendTimeMs().orElse(-1L))
-                    .setLogStartOffset(success.value().logStartOffset());
-        }
-        KafkaErrorDetails refusal = ((ResultOrError.Failure<BatchAppendResult>) answer).details();
-        return response.setErrorCode(errorCode(version, refusal.error()))
-                .setErrorMessage(refusal.message())
-                .setBaseOffset(-1)
-                .setRecordErrors(refusal.recordErrors().stream()
-                        .map(ProduceApi::recordError)
-                        .toList());
+        return switch (answer) {
+            case ResultOrError.Success(var appended) ->
+                    response.setBaseOffset(appended.baseOffset())
+                    .setLogAppendTimeMs(appended.logAppendTimeMs().orElse(-1L))
+                    .setLogStartOffset(appended.logStartOffset());
+            case ResultOrError.Failure(var refusal) ->
+                    response.setErrorCode(errorCode(version, refusal.error()))
+                    .setErrorMessage(refusal.message())
+                    .setBaseOffset(-1)
+                    .setRecordErrors(refusal.recordErrors().stream().map(ProduceApi::recordError).toList());
+        };
     }
 
     /**

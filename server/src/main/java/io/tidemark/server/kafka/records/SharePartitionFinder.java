@@ -44,11 +44,10 @@ final class SharePartitionFinder {
     Optional<QueuePartition> find(SessionPartition partition, Consumer<KafkaErrorDetails> onError) {
         ResultOrError<QueuePartition> result =
                 Objects.requireNonNull(found.get(partition.topicId())).then(topic -> in(topic, partition));
-        if (result instanceof ResultOrError.Success<QueuePartition> success) {
-            return Optional.of(success.value());
+        if (result instanceof ResultOrError.Failure(var error)) {
+            onError.accept(error);
         }
-        onError.accept(((ResultOrError.Failure<QueuePartition>) result).details());
-        return Optional.empty();
+        return result.toOptional();
     }
 
     private ResultOrError<QueuePartition> in(Topic topic, SessionPartition partition) {

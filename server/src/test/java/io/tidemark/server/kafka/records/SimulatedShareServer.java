@@ -96,7 +96,7 @@ final class SimulatedShareServer {
             try {
                 KafkaReply reply = pending.join();
                 reply.afterSend().run();
-                return reply.response().filter(response -> isOpen());
+                return isOpen() ? reply.response() : Optional.empty();
             } catch (CompletionException e) {
                 if (e.getCause() instanceof StoreUnavailableException) {
                     return Optional.empty();

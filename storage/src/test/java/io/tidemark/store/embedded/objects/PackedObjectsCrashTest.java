@@ -85,10 +85,13 @@ class PackedObjectsCrashTest {
                 unsynced.add(change);
             }
             Contents left = synced.copy();
-            unsynced.stream()
-                    .flatMap(change -> ObjectStoreDiskRecorder.sectors(change).stream())
-                    .filter(sector -> random.nextBoolean())
-                    .forEach(left::apply);
+            for (var change : unsynced) {
+                for (var sector : ObjectStoreDiskRecorder.sectors(change)) {
+                    if (random.nextBoolean()) {
+                        left.apply(sector);
+                    }
+                }
+            }
             assertContains(left, acknowledged);
         }
         assertThat(acknowledged).isEqualTo(CALLS);
@@ -105,11 +108,16 @@ class PackedObjectsCrashTest {
                     state.put("o" + call, Bytes.wrap(content));
                     boolean isStored = put(store, "o" + call, Bytes.wrap(content), files);
                     attempts.add(state);
-                    state = isStored ? state : states.get(call);
+                    if (!isStored) {
+                        state = states.get(call);
+                    }
                 } else {
-                    List<String> deleted = state.keySet().stream()
-                            .filter(key -> random.nextInt(4) == 0)
-                            .toList();
+                    List<String> deleted = new ArrayList<>();
+                    for (String key : state.keySet()) {
+                        if (random.nextInt(4) == 0) {
+                            deleted.add(key);
+                        }
+                    }
                     deleted.forEach(state::remove);
                     store.delete(deleted);
                     attempts.add(state);
