@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Prints what Kafka traffic costs on AWS, by cause. Real clients use a real server. Its stores are in memory, count
-# their requests, and answer as slowly as AWS. benchmarks/README.md explains the method.
+# their requests, and respond as slowly as AWS. benchmarks/README.md explains the method.
 # usage: benchmarks/aws-bill.sh [OPTION…] [WORKLOAD…]
 #   --interval MS,…       the commit intervals (default 250,1000)
-#   --max-early-flushes N the ceiling of the servers (default: none)
+#   --max-early-flushes N the servers' cap on early flushes (default: none)
 #   --servers N,…         the numbers of servers (default 1)
 #   --library NAME,…      for clients that wait: java (default), librdkafka, idempotent-librdkafka or kafkajs
-#   --capacity PERCENT    runs each workload again, with a table that has this share of the write units that it needed
+#   --capacity PERCENT    runs each workload again, provisioned with this share of the write units that it needed
 #   --slow-motion FACTOR  multiplies all delays, intervals and client timers (the default depends on the workload)
-#   --jobs N              so many runs go side by side (default 1)
+#   --jobs N              the number of runs in parallel (default 1)
 #   --brief               only shows that the runs work; their figures are wrong
 # Streams (default 1 to 5):
 #   1, 2, 3, 4, 5, 6-fifth (a fifth of workload 6), 6-fifth-crowded (with 20 producers), rdkafka-2, rdkafka-3,
@@ -19,7 +19,7 @@
 # Clients that wait ("all-waiting" names all, "waiting" one of each kind). They fail below half their rate at interval 0:
 #   get-1, get-4, get-work, get-tenth, shared-{2,8,32}, shared-{2,8,32}-{work,tenth}, lists, commit-each,
 #   backlog-{none,gzip,snappy,lz4,zstd}-{1,6,100}, bulk-1, bulk-5, bulk-gzip, and old-shared-8 and old-backlog on
-#   connections that have streamed
+#   connections that were used for a stream before
 set -euo pipefail
 
 # The build takes minutes, so the help comes before it.

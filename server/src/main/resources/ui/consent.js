@@ -1,6 +1,9 @@
 // @ts-check
 
-/** Makes the changes of a topic that can delete data or move keys. The API judges each one when it arrives, and the page only asks. */
+/**
+ * Sends the topic changes that can delete data or move keys. The API decides which need confirmation, and the UI only
+ * asks.
+ */
 
 import { patch, post, topicPath } from "./api.js";
 import { ask } from "./dialog.js";

@@ -1,6 +1,9 @@
 // @ts-check
 
-/** Asks before a topic is deleted, and names all that goes with it, and what stays. Judges the deletion again when it is saved. */
+/**
+ * Asks before a topic is deleted, and lists what is deleted with it and what stays. The list is checked again on
+ * confirmation.
+ */
 
 import { get, getAtRoot, getIfKnown, list, remove, segment, topicId, topicPath, user, withQuery } from "./api.js";
 import { deadLetterTopic, ownerOf } from "./deadletters.js";
@@ -83,7 +86,7 @@ function newsBetween(before, now) {
   if (now.id !== before.id) {
     return "This topic has been deleted and created again.";
   }
-  // A busy topic always has some more, and must still be deletable.
+  // A busy topic always has a few more records than were shown, and must still be deletable.
   if (now.records > 2 * before.records) {
     return "The topic now has many more records than the list showed.";
   }

@@ -1,12 +1,12 @@
 // @ts-check
 
-/** Words the errors of the API as the UI does. The API names its parameters, which the user has never seen. */
+/** Rewords the API's errors for the UI, because they name parameters that the user has never seen. */
 
 /** @import {Problem as ApiProblem} from './api-types.ts' */
 
 /** @typedef {Partial<ApiProblem>} Problem */
 
-/** The `reason` of an error follows these. */
+/** The subject of the sentence for each field. The error's `reason` completes that sentence. */
 const SUBJECTS = new Map([
   ["search", "The search text"],
   ["where", "The condition"],

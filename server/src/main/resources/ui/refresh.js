@@ -26,7 +26,10 @@ export async function pointerReleased() {
   }
 }
 
-/** Reloads a part of the page at an interval, for as long as its `element` is on the page. That says how old the data is. */
+/**
+ * Reloads a part of the page at an interval, for as long as its `element` is on the page. The element shows how old the
+ * data is.
+ */
 export class AutoRefresh {
   /** @type {HTMLElement} */
   element = h("span", { class: "quiet freshness" });

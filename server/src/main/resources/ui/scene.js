@@ -45,7 +45,7 @@ const MAX_PARTITIONS_WITH_ENDS = 200;
 let failures = 0;
 
 /**
- * Never fails. If the API does not answer, each part meets that error itself, and says so in its own place.
+ * Never fails. If the API does not respond, each part of the page gets that error itself, and shows it.
  *
  * @param {string} topic
  * @param {View} view

@@ -48,7 +48,7 @@ import { withinApi } from "./times.js";
 const MAX_OPEN = 20;
 const MAX_PERCENTILES = 5;
 
-/** Keys that follow each other within this time make one step of the browser's history. */
+/** Keystrokes within this interval form one entry in the browser's history. */
 const TYPING_MS = 2000;
 
 /** @type {(...choices: string[]) => Parameter<string>} */
@@ -64,7 +64,7 @@ const TIME = { read: readTime, write: iso };
 
 /** @type {(text: string) => number | undefined} */
 function readTime(text) {
-  // In a typed link, the "+" before a zone has become a space.
+  // In a typed link, the "+" before a UTC offset has become a space.
   const time = Date.parse(text.replace(/(?<=:[\d.]+) (?=\d\d:?\d\d$)/, "+"));
   return /^\d{4}\b/.test(text) && !Number.isNaN(time) ? withinApi(time) : undefined;
 }
@@ -140,11 +140,11 @@ const NAMES = /** @type {Array<keyof View>} */ (Object.keys(PARAMETERS));
 /** @type {(names: Array<keyof View>) => (view: View) => string} */
 const keyOf = (names) => (view) => JSON.stringify(names.map((name) => view[name]));
 
-/** Returns a text that is equal for views with the same bars. */
+/** Returns a string that is equal for views with the same bars. */
 export const barsKey = keyOf([...FILTER, "zoom"]);
-/** Returns a text that is equal for views of the same records. */
+/** Returns a string that is equal for views of the same records. */
 export const selectionKey = keyOf(SELECTION);
-/** Returns a text that is equal for views with the same aggregation. */
+/** Returns a string that is equal for views with the same aggregation. */
 export const aggregationKey = keyOf(AGGREGATION);
 
 /** @type {(one: View, other: View) => boolean} */

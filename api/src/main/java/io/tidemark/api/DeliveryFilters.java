@@ -20,14 +20,14 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Makes the filters of subscriptions by Lambda's rules, and those of replays by the rules of reads. Thread-safe. */
+/** Compiles record filters. Subscriptions follow Lambda's rules, and replays follow the rules of reads. Thread-safe. */
 public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Compiler {
-    /** Marks the stored conditions of a replay in which a star is a wildcard. In those of release 0.12.0, it was not. */
+    /** A flag in a replay's stored conditions: an asterisk is a wildcard. In release 0.12.0, it matched only itself. */
     public static final String WILDCARDS = "wildcards";
 
     /**
-     * Marks the stored conditions of a replay with a {@code search}, so that release 0.12.0 refuses them. It would also
-     * search the header that the replay adds, and could then send records that were not selected.
+     * A flag in the stored conditions of a replay with a {@code search}, which makes release 0.12.0 reject them. That
+     * release would also search the header that the replay adds, and could then send records that were not selected.
      */
     public static final String TEXT_SEARCH = "text_search";
 
@@ -47,11 +47,13 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
             if (!fields.flag(WILDCARDS) && hasWildcard(fields)) {
                 throw fields.invalid(
                                 "where",
-                                "contains a * that was not a wildcard when this replay was" + " started. Delete the replay, and start it again with the value in" + " double quotes")
+                                "contains a * that was not a wildcard when this replay was"
+                                        + " started. Delete the replay, and start it again with the value in"
+                                        + " double quotes")
                         .named(ErrorName.INVALID_CONDITION);
             }
             return ResultOrError.of(RangeFilters.of(compiled, schemas)
-                    .<RecordFilter>map(read -> delivered -> test(read, withoutMark(delivered.record())))
+                    .<RecordFilter>map(read -> delivered -> test(read, withoutReplayHeader(delivered.record())))
                     .orElse(RecordFilter.ALL));
         } catch (HttpErrorException e) {
             return ResultOrError.failure(new KafkaErrorDetails(
@@ -59,7 +61,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
         }
     }
 
-    /** Returns whether the conditions of a replay need the mark {@link #WILDCARDS}, which release 0.12.0 refuses. */
+    /** Returns whether the conditions of a replay need the flag {@link #WILDCARDS}, which release 0.12.0 rejects. */
     public static boolean hasWildcard(QueryParameters fields) {
         return PatternFilter.typedConditions(fields).stream()
                 .flatMap(option -> option.alternatives().stream())
@@ -68,7 +70,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     }
 
     /** A text search also looks at headers. It must not find the one that the replay itself has added. */
-    private static StoredRecord withoutMark(StoredRecord record) {
+    private static StoredRecord withoutReplayHeader(StoredRecord record) {
         List<RecordHeader> headers = record.headers().stream()
                 .filter(header -> !header.name().equals(Replay.HEADER))
                 .toList();
@@ -86,7 +88,8 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                         .isPresent()) {
                     throw new RecordFilter.UndecidedException(
                             ErrorName.DECIMAL_MARK_NEEDED,
-                            "whether the record at offset " + record.offset() + " matches depends on the decimal separator." + " Delete the replay, and start it again with decimal_mark");
+                            "whether the record at offset " + record.offset() + " matches depends on the decimal separator."
+                                    + " Delete the replay, and start it again with decimal_mark");
                 }
                 yield Verdict.UNCOMPARED;
             }

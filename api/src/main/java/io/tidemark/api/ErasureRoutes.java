@@ -30,26 +30,27 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** HTTP operations that erase the history of a key, and list the places that may have copies of it. */
+/** HTTP operations that erase the history of a key, and list the topics and tables that may hold copies of it. */
 record ErasureRoutes(
         TopicAdmin topics,
         PartitionOffsetsAndSizeReader partitions,
         ErasureService erasures,
         TableAdmin tables,
         TableRegistry tableRegistry) {
-    private static final String NO_RUN = "The table has not been processed yet by a run that supports erasure. Wait for the next run." + " On AWS, check that tables.s3_key names the package of this release.";
+    private static final String NO_RUN = "The table has not been processed yet by a run that supports erasure. Wait for the next run."
+            + " On AWS, check that tables.s3_key names the package of this release.";
 
     Map<String, RouteHandler> byId() {
         return Map.of("listCopies", this::listCopies, "eraseKey", this::eraseKey);
     }
 
-    /** The names also cover the dead letters of deleted queues and subscriptions. */
+    /** Finds dead-letter topics by their names, so it also finds those of deleted queues and subscriptions. */
     private ApiReply listCopies(ApiRequest request) {
         TopicName topic = request.topicIn(topics).name();
-        Predicate<String> hasLetters = name -> DeadLetterNames.canHoldRecordsOf(name, topic.value());
+        Predicate<String> mayHoldDeadLetters = name -> DeadLetterNames.canHoldRecordsOf(name, topic.value());
         var live = topics.all().stream().map(Topic::name).toList();
         List<TopicName> withRows = tableRegistry.topicsWithRows(live);
-        Predicate<String> isVisible = hasLetters.and(request.permissions()::maySeeTopic);
+        Predicate<String> isVisible = mayHoldDeadLetters.and(request.permissions()::maySeeTopic);
         List<String> withTable = withRows.stream()
                 .map(TopicName::value)
                 .filter(isVisible.or(topic.value()::equals))
@@ -59,12 +60,12 @@ record ErasureRoutes(
         long hidden = Stream.concat(live.stream(), withRows.stream())
                 .map(TopicName::value)
                 .distinct()
-                .filter(hasLetters.and(isVisible.negate()))
+                .filter(mayHoldDeadLetters.and(isVisible.negate()))
                 .count();
         return ApiReply.json(200, new Copies(withTable, deadLetterTopics, Math.toIntExact(hidden)));
     }
 
-    /** The log of changes gets the offset, and never the key. */
+    /** The audit log records the tombstone's offset, and never the key. */
     private ApiReply eraseKey(ApiRequest request) {
         ErasureJson body = ErasureJson.read(request.text());
         return switch (body.scope()) {
@@ -95,9 +96,12 @@ record ErasureRoutes(
         return ApiReply.json(200, new PartitionErasure(partition, offset));
     }
 
-    /** Stores the request also if the rows stay for now, so that they go once the user has removed the cause. */
+    /**
+     * Stores the erasure request even if the rows cannot be erased yet, so that they are erased once the cause is
+     * fixed.
+     */
     private ApiReply eraseFromTable(ApiRequest request, Bytes key, List<String> origins) {
-        // The table of a deleted topic can have letters of other topics too.
+        // A table outlives its topic, and can still hold dead letters from other topics.
         Optional<Topic> topic = origins.isEmpty()
                 ? Optional.of(request.topicIn(topics))
                 : topics.describe(request.topic()).toOptional();

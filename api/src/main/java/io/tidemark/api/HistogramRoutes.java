@@ -65,7 +65,8 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
         }
         if (parameters.text("limit").isPresent()) {
             throw parameters.invalid(
-                    "limit", "limits the number of splits, so it requires split_bytes." + " A histogram always counts all records");
+                    "limit", "limits the number of splits, so it requires split_bytes."
+                            + " A histogram always counts all records");
         }
         RequestDeadline deadline = request.invocation().deadline();
         LongConsumer searched = request.invocation().beginSearch();

@@ -27,7 +27,7 @@ import java.util.Optional;
 
 /** The HTTP operation that appends the log records of an OTLP request to one partition, in their order. */
 record OtlpRoutes(RecordAppender appender, Clock clock) {
-    /** Each record has a copy of its resource. Only so many bytes of these copies are in memory at a time. */
+    /** Each record has a copy of its resource. This limits how many bytes of these copies are in memory at once. */
     private static final int CHUNK_BYTES = 4 << 20;
 
     private static final int TOO_LARGE = 413;
@@ -87,7 +87,7 @@ record OtlpRoutes(RecordAppender appender, Clock clock) {
             return records;
         }
 
-        /** Appends the records, without those that the topic refuses as too large. */
+        /** Appends the records, without those that the topic rejects as too large. */
         private void append(List<RecordWithPartition> records) {
             List<RecordWithPartition> left = records;
             while (!left.isEmpty()) {
@@ -99,7 +99,8 @@ record OtlpRoutes(RecordAppender appender, Clock clock) {
                     return;
                 }
                 left = withoutTooLarge(left, attempt);
-                // With an idempotency key, each attempt finds only one record.
+                // With an idempotency key, each attempt reveals only one oversized record, so there can be many
+                // attempts.
                 if (producer.isIdempotent()) {
                     CpuBudget.check("Send fewer oversized records in one request.");
                 }

@@ -8,8 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.Optional;
 
 /**
- * Gives the {@code fields} of the records of one binary page. The page needs them for the size of a record, and again
- * to write it. Exports would scan each record twice, so they are kept in between. Thread-safe.
+ * Extracts the {@code fields} of the records of one binary page. The page needs them twice: to compute a record's size,
+ * and to write it. They are cached, so that each record is scanned only once. Thread-safe.
  */
 final class PageFields {
     private static final int MAX_KEPT_BYTES = 8 << 20;

@@ -4,8 +4,8 @@ import io.tidemark.range.RecordFilter;
 import io.tidemark.record.StoredRecord;
 
 /**
- * Leaves out only the records that the patterns rule out without a scan, so it also selects records that do not match.
- * It is for an aggregation, which tests the patterns itself in the scan for its own fields. Thread-safe.
+ * A prefilter that drops only the records that the patterns rule out without parsing, so some records that pass do not
+ * match. An aggregation uses it, because it evaluates the patterns itself while it reads its own fields. Thread-safe.
  */
 record PatternShortcutFilter(PatternFilter patterns) implements RecordFilter {
     @Override
@@ -26,7 +26,7 @@ record PatternShortcutFilter(PatternFilter patterns) implements RecordFilter {
         return matches(record) ? Verdict.YES : Verdict.NO;
     }
 
-    /** The request's CPU time ends a page. */
+    /** This filter has no budget of its own. A page ends when the request's CPU time is used up. */
     @Override
     public boolean isSpent() {
         return false;

@@ -151,7 +151,8 @@ record QueueRoutes(
         if (wanted.hasDeadLetters() && !config.isSet(GroupConfigKey.DEAD_LETTER_TOPIC)) {
             TopicName topic = GroupConfig.deadLetterTopicIn(missing)
                     .orElseThrow(() -> HttpErrorException.badRequest(
-                            "Dead letters go to the topic dlq.<group id>, but with this group id" + " that is not a valid topic name. Set the group's " + GroupConfigKey.DEAD_LETTER_TOPIC.configName() + " first, or create the queue without dead letters (\"dead_letters\":false)."));
+                            "Dead letters go to the topic dlq.<group id>, but with this group id"
+                                    + " that is not a valid topic name. Set the group's " + GroupConfigKey.DEAD_LETTER_TOPIC.configName() + " first, or create the queue without dead letters (\"dead_letters\":false)."));
             rights.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
         }
         return missing;

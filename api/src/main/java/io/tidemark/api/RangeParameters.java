@@ -28,16 +28,22 @@ import java.util.regex.Pattern;
 
 /** Reads the parameters that reads, stats and histograms have in common. */
 final class RangeParameters {
-    /** The time zone of a request that names none. Page tokens are bound to its id, which is not that of the offset. */
+    /**
+     * The default time zone. It is not {@code ZoneOffset.UTC}, whose id differs, because page tokens include the id.
+     */
     static final ZoneId UTC = ZoneId.of("UTC");
 
     private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
     private RangeParameters() {}
 
-    /** An empty key is a key. To take it for none would answer with the records of all keys. */
+    /**
+     * Rejects or drops empty parameters, and expands {@code where}. An empty {@code key} is kept, because it is a valid
+     * key, and dropping it would return the records of all keys.
+     */
     static QueryParameters filled(QueryParameters parameters) {
-        // An unset variable must not select all records. A token says what its read selects.
+        // An unset shell variable must not select all records. With a page token, the token's hash catches that
+        // mistake.
         for (String name : List.of("search", "regex", "exclude", "contains", "where", "filters")) {
             if (parameters.text(name).equals(Optional.of(""))
                     && parameters.text("page_token").orElse("").isEmpty()) {
@@ -48,8 +54,9 @@ final class RangeParameters {
     }
 
     /**
-     * Runs a request with its selection. Without an isolation level, it reads committed records. But page tokens never
-     * expire, and each continues with its own level.
+     * Runs a request with the records that it selects. The default isolation level is {@code read_committed}. If that
+     * level rejects the page token, the request is retried with {@code read_uncommitted}, because tokens never expire,
+     * and each is only valid for the level that it was created with.
      *
      * @param zone the time zone of a {@code from} or {@code to} that has no offset
      */
@@ -57,23 +64,23 @@ final class RangeParameters {
             ApiRequest request,
             QueryParameters parameters,
             Optional<ZoneId> zone,
-            Function<RangeSelection, ApiReply> answer) {
+            Function<RangeSelection, ApiReply> handler) {
         Optional<IsolationLevel> named = parameters.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS);
         try {
-            return answer.apply(selection(request, parameters, zone, named.orElse(IsolationLevel.READ_COMMITTED)));
+            return handler.apply(selection(request, parameters, zone, named.orElse(IsolationLevel.READ_COMMITTED)));
         } catch (HttpErrorException first) {
-            if (named.isPresent() || !refusesToken(first)) {
+            if (named.isPresent() || !rejectsToken(first)) {
                 throw first;
             }
             try {
-                return answer.apply(selection(request, parameters, zone, IsolationLevel.READ_UNCOMMITTED));
+                return handler.apply(selection(request, parameters, zone, IsolationLevel.READ_UNCOMMITTED));
             } catch (HttpErrorException second) {
-                throw refusesToken(second) ? first : second;
+                throw rejectsToken(second) ? first : second;
             }
         }
     }
 
-    private static boolean refusesToken(HttpErrorException refusal) {
+    private static boolean rejectsToken(HttpErrorException refusal) {
         return refusal.problem().details().name().equals(Optional.of(ErrorName.PAGE_TOKEN_REFUSED));
     }
 
@@ -135,7 +142,8 @@ final class RangeParameters {
             return ZoneNames.find(name);
         } catch (DateTimeException _) {
             throw parameters
-                    .invalid("zone", "is not a known time zone. Specify a name such as Europe/Berlin, or an offset" + " such as -05:00")
+                    .invalid("zone", "is not a known time zone. Specify a name such as Europe/Berlin, or an offset"
+                            + " such as -05:00")
                     .named(ErrorName.UNKNOWN_TIME_ZONE);
         }
     }

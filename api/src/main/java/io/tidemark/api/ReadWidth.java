@@ -1,14 +1,14 @@
 package io.tidemark.api;
 
-/** Says how many splits of one read a caller should send at once. */
+/** Provides the parallelism of a read: how many of its splits a caller should request at once. */
 public interface ReadWidth {
     /** A new AWS account runs ten functions at once, and writers need some of them. */
     int OF_A_NEW_ACCOUNT = 4;
 
-    /** Returns the width without a call to another service. */
+    /** Returns the last known parallelism, without calling another service. */
     int known();
 
-    /** Returns the width for a read that begins. It may ask another service first. */
+    /** Returns the parallelism for a new read. It may call another service to update the value. */
     default int refreshed() {
         return known();
     }

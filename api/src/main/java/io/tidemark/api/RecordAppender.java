@@ -45,14 +45,14 @@ record RecordAppender(
 
     ProduceResults append(ApiRequest request, ProduceRecordsRequest records, OnInvalid onInvalid) {
         requireWrite(request, records.transactionalId());
-        List<ResultOrError<RecordAppendResult>> answers = switch (forCaller(request, records)) {
+        List<ResultOrError<RecordAppendResult>> results = switch (forCaller(request, records)) {
             case ResultOrError.Failure<ProduceRecordsRequest> refused ->
                 Collections.nCopies(records.records().size(), ResultOrError.failure(refused.details()));
             case ResultOrError.Success<ProduceRecordsRequest> own -> recordWrites.produce(own.value(), onInvalid);
         };
         boolean isIdempotent =
                 records.idempotencyKey().isPresent() || records.producer().isPresent();
-        return new ProduceResults(answers, isIdempotent);
+        return new ProduceResults(results, isIdempotent);
     }
 
     /** Adds the deadline of the HTTP request, and keeps the idempotency keys of different users apart. */
@@ -68,13 +68,19 @@ record RecordAppender(
         countStored(invocation, results);
     }
 
-    /** Adds the results to the metrics, for a route that throws its error. That is counted where it is caught. */
+    /**
+     * Adds the results to the metrics, except errors. It is for routes that throw them, because the catcher counts
+     * those.
+     */
     void countStored(FunctionInvocation invocation, ProduceResults results) {
         invocation.add(InvocationMetric.RECORDS, results.storedCount());
         invocation.add(InvocationMetric.SEAL_LAG, tails.takeLongestTail());
     }
 
-    /** Call this after an append, which has left the topic in the cache. */
+    /**
+     * Returns the warning for a timestamp that is already past retention. Call it after an append, when the topic is
+     * cached.
+     */
     LongFunction<Optional<String>> retentionWarning(TopicName name) {
         long nowMs = clock.millis();
         try {

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Writes the plans that cut a read into splits, and says how many splits a caller should send at once. */
+/** Builds the responses that divide a read into splits, and tells callers how many splits to request at once. */
 final class SplitReplies {
-    /** A server lets the splits of all readers wait for its cores, so the number only has to keep them busy. */
+    /**
+     * A server queues the splits of all readers for its cores, so this only has to be high enough to keep them busy.
+     */
     private static final int MAX_PARALLEL_ON_A_SERVER = 32;
 
     private final TimeRangeService ranges;
@@ -54,7 +56,10 @@ final class SplitReplies {
                         splits(plan)));
     }
 
-    /** The splits of a read run in hundreds of processes at once. If each of them asked Lambda, it would throttle them. */
+    /**
+     * Returns the parallelism to report with a page. Requests for splits do not refresh it: they run in hundreds of
+     * processes at once, and Lambda would throttle that many quota lookups.
+     */
     int offeredWidth(ApiRequest request, OptionalLong offer) {
         boolean isSplit = request.header("priority").equals(Optional.of("u=7"));
         return offer.isEmpty() || isSplit ? width.known() : width.refreshed();

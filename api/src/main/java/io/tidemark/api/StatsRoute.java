@@ -25,7 +25,7 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.ZoneId;
 import java.util.Optional;
 
-/** Handles a read with the parameter {@code stats}, whose pages have rows of groups in place of records. */
+/** Handles a read with the parameter {@code stats}, whose pages have rows of groups instead of records. */
 record StatsRoute(TimeRangeService ranges, SchemaLookup schemas, SplitReplies splitReplies) {
     private static final int MAX_ROWS_BYTES =
             HttpLimits.MAX_CARRIED_BYTES - RangePageJson.MAX_PROGRESS_BYTES - RangePageJson.MAX_HELD_BACK_BYTES;

@@ -23,30 +23,30 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Refuses a change of a topic that can delete data or move keys, unless the request has agreed to it. The commands and
- * the web UI judge nothing themselves.
+ * Rejects a topic change that can delete data or move keys, unless the request confirms it. The CLI and the web UI rely
+ * on this check, and have none of their own.
  *
- * <p>An empty topic has nothing to lose, so it needs no confirmation. The judge runs with the change itself, so it sees
- * every record that was acknowledged before the request arrived. A write that overlaps the request can go unseen. It
- * then has the same fate as a write that comes just after the change.
+ * <p>An empty topic has nothing to lose, so it needs no confirmation. The check runs as part of the change, so it sees
+ * every record that was acknowledged before the request arrived. A write that overlaps the request can be missed. It is
+ * then treated like a write that comes just after the change.
  *
- * @param topic as the change has read it. If another request changes it first, the change is judged again.
+ * @param topic the state that the change is based on. If another request changes it first, the check is repeated.
  * @param allowed the request's list {@code allow}
  */
 record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<Consent> allowed) {
     void checkConfigs(TopicConfig after) {
-        List<Need> open = new ArrayList<>();
+        List<Need> unconfirmed = new ArrayList<>();
         boolean deletesRows = false;
         for (TopicConfigKey key : TopicConfigKeys.all()) {
             Optional<Need> need = need(key, after).filter(found -> !allowed.contains(found.allow()));
             if (need.isPresent()) {
-                open.add(need.get());
+                unconfirmed.add(need.get());
                 deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
             }
         }
         // A table keeps its rows when its topic has become empty.
-        if (!open.isEmpty() && (deletesRows || hasRecords())) {
-            throw Consents.refusal(open);
+        if (!unconfirmed.isEmpty() && (deletesRows || hasRecords())) {
+            throw Consents.refusal(unconfirmed);
         }
     }
 
@@ -65,7 +65,8 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         }
         throw Consents.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
-                "Increasing the partitions from " + topic.partitionCount() + " to " + count + " cannot be undone, and moves keys to other partitions." + " A consumer that is behind can then receive a key's newer records before its older ones.")));
+                "Increasing the partitions from " + topic.partitionCount() + " to " + count + " cannot be undone, and moves keys to other partitions."
+                        + " A consumer that is behind can then receive a key's newer records before its older ones.")));
     }
 
     private Optional<Need> need(TopicConfigKey key, TopicConfig after) {
@@ -107,7 +108,10 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         };
     }
 
-    /** Judges a limit that applies only under this policy. A new policy starts a limit that has had no effect so far. */
+    /**
+     * Checks a limit that applies only under this cleanup policy. Adding the policy activates an existing limit, which
+     * can delete data just like lowering the limit.
+     */
     private Optional<Need> ofPolicy(CleanupPolicy policy, String name, TopicConfig after, String loss) {
         if (!after.cleanupPolicy().contains(policy) || limit(after, name) == Long.MAX_VALUE) {
             return Optional.empty();

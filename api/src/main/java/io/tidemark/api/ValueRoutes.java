@@ -59,7 +59,7 @@ record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
                 .put("cluster_id", clusterId)
                 .put("topic_name", request.topic().value());
         if (records.isEmpty()) {
-            // A sender that tests its URL with an empty body must learn of a wrong topic.
+            // A sender that tests its URL with an empty body must get an error if the topic does not exist.
             appender.config(request.topic());
             return ApiReply.json(200, json.put("record_count", 0));
         }
@@ -120,7 +120,8 @@ record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
         List<String> warnings = new ArrayList<>();
         long withoutTime = ownTimes.stream().filter(Optional::isEmpty).count();
         if (withoutTime > 0 && request.query().formText(TIME_FIELD).isPresent()) {
-            warnings.add("In " + withoutTime + " of " + stored.size() + " records, the time field is missing, unreadable or out of range." + " These records were given the time of the request.");
+            warnings.add("In " + withoutTime + " of " + stored.size() + " records, the time field is missing, unreadable or out of range."
+                    + " These records were given the time of the request.");
         }
         long oldestMs =
                 stored.stream().mapToLong(RecordAppendResult::timestampMs).min().orElseThrow();

@@ -38,8 +38,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Writes records to a Kafka broker with a default producer, and gives the batches of the broker's log file to a Tidemark
- * log in memory. Prints the size of that file and of the merged segments. Fails unless the segments decompress to the file.
+ * Writes records to a Kafka broker with a default producer, and gives the batches of the broker's log file to a
+ * Tidemark log in memory. Prints the size of that file and of the merged segments. Fails unless the segments decompress
+ * to the file.
  *
  * <p>Arguments: the broker's address, its log directory, and a file with log lines.
  */

@@ -8,7 +8,9 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.WriteCheckingItemStore;
 
-/** Makes stores refuse each change of an item and each new batch, with a reason that reaches the client. */
+/**
+ * Wraps the stores so that they reject every item write and every new object, with a reason that reaches the client.
+ */
 final class ReadOnlyStores {
     private ReadOnlyStores() {}
 

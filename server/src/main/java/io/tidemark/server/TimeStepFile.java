@@ -9,22 +9,28 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the steps of a data directory from a clean stop to the next start. Without the file, lookups are only slower. */
-record TimeStepFile(Path path, TimeStepIndex steps) {
+/**
+ * Saves the in-memory time index of a data directory from a clean stop to the next start. Without the file, lookups are
+ * only slower.
+ */
+record TimeStepFile(Path path, TimeStepIndex index) {
     private static final Logger LOG = LoggerFactory.getLogger(TimeStepFile.class);
 
     void load() {
         try {
-            // The file of a much larger heap would not fit.
+            // A file that was written by a process with a much larger heap would not fit into memory.
             if (Files.exists(path) && Files.size(path) < Runtime.getRuntime().maxMemory() / 8) {
-                steps.load(Bytes.wrap(Files.readAllBytes(path)));
+                index.load(Bytes.wrap(Files.readAllBytes(path)));
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot use {}; lookups of older times are slower: {}", path, e.toString());
         }
     }
 
-    /** Call it once the server runs. The file would keep the times of records that are deleted from now on. */
+    /**
+     * Call this once the server is running. Otherwise the file would keep the timestamps of records that are deleted
+     * later.
+     */
     void delete() {
         var _ = path.toFile().delete();
     }
@@ -32,7 +38,7 @@ record TimeStepFile(Path path, TimeStepIndex steps) {
     void save() {
         try {
             FileModes.prepare(path, path.resolveSibling("items.mv"));
-            Files.write(path, steps.save().toByteArray());
+            Files.write(path, index.save().toByteArray());
             FileModes.copy(path, path.resolveSibling("items.mv"));
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot write {}; lookups of older times will be slower: {}", path, e.toString());

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that owns its data directory answers lookups on both ports without a read, also after a clean stop. */
+/**
+ * A server that owns its data directory serves lookups on both ports without reading the stores, even after a clean
+ * restart.
+ */
 final class TimeStepsIT {
     private static final TopicPartition PARTITION = new TopicPartition("times", 0);
 

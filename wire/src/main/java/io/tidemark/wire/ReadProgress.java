@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields that say how far a read or a histogram has come, as {@link RecordPage} describes them. A response that lacks
- * one of them has its default here, so that the same code can page through all kinds of responses.
+ * The fields that say how far a read or a histogram has come, as {@link RecordPage} describes them. A response that
+ * lacks one of them has its default here, so that the same code can page through all kinds of responses.
  */
 public interface ReadProgress {
     default Optional<String> nextPageToken() {

@@ -23,7 +23,9 @@ public record Seek(
         Optional<Boolean> validateOnly,
         @OmitEmpty @MaxItems(4) List<Consent> allow)
         implements Request {
-    /** Always sends {@code validate_only}, so that an API that is too old to ask for a confirmation rejects the seek. */
+    /**
+     * Always sends {@code validate_only}, so that an API that is too old to ask for a confirmation rejects the seek.
+     */
     public static Seek toTime(String timestamp, boolean validateOnly, List<Consent> allow) {
         return new Seek(
                 Optional.of(timestamp),

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Converts the records of this package to and from JSON trees. Jackson's data binding could do the same, but setting it
  * up made each CLI command start 15 to 25 percent slower.
  *
- * <p>A client can be older or newer than the API, so reading is lenient. Unknown fields are ignored, and an unknown enum
- * constant is null. A missing field is empty, zero, false or null. The API does not read its requests with this class,
- * because it must reject and explain mistakes.
+ * <p>A client can be older or newer than the API, so reading is lenient. Unknown fields are ignored, and an unknown
+ * enum constant is null. A missing field is empty, zero, false or null. The API does not read its requests with this
+ * class, because it must reject and explain mistakes.
  */
 public final class WireJson {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

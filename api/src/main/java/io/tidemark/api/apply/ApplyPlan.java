@@ -30,7 +30,8 @@ public final class ApplyPlan {
      * must refuse that itself, if the API asks for a confirmation, which means that the topic has records.
      */
     public static final String COMPACTION_WITH_GROWTH =
-            "A compacted topic cannot get more partitions if it has records." + " Change cleanup.policy in a separate apply.";
+            "A compacted topic cannot get more partitions if it has records."
+                    + " Change cleanup.policy in a separate apply.";
 
     private static final int REQUESTS_AT_ONCE = 16;
 

@@ -67,7 +67,8 @@ public record SubscriberInvocationConfig(
                 ? Optional.empty()
                 : Optional.of(
                         allowed.isEmpty()
-                                ? "This deployment is not allowed to call any function." + " An operator can list them in the Terraform variable subscriber_functions."
+                                ? "This deployment is not allowed to call any function."
+                                        + " An operator can list them in the Terraform variable subscriber_functions."
                                 : "This deployment may not call this function. It may call "
                                         + String.join(", ", allowed)
                                         + ". An operator can add it to the Terraform variable subscriber_functions.");

@@ -9,14 +9,16 @@ import java.util.Map;
 public final class IcebergErrors {
     public static final HttpError NO_TABLE = new HttpError(
             40407,
-            "The table does not exist, or you are not allowed to see it." + " A new table appears in the namespace tidemark after the next run has created it.");
+            "The table does not exist, or you are not allowed to see it."
+                    + " A new table appears in the namespace tidemark after the next run has created it.");
 
     public static final HttpError NO_NAMESPACE =
             new HttpError(40412, "There is no such namespace. All tables are in the namespace tidemark.");
 
     static final HttpError READ_ONLY = new HttpError(
             40302,
-            "This catalog is read-only, and does not issue tokens." + " To change a table, write to its topic, or use the command tidemark tables.");
+            "This catalog is read-only, and does not issue tokens."
+                    + " To change a table, write to its topic, or use the command tidemark tables.");
 
     private static final Map<HttpError, String> TYPES = Map.of(
             NO_TABLE,

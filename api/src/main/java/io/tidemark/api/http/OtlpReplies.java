@@ -8,7 +8,7 @@ import io.tidemark.common.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** The responses of OTLP over HTTP. They have the media type of their request, also if they are errors. */
+/** The responses of OTLP over HTTP. They have the media type of their request, even if they are errors. */
 public final class OtlpReplies {
     private OtlpReplies() {}
 

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /** Parses the {@code by} of stats and histograms: a unit such as {@code hour}, or a width such as {@code 5m}. */
 public final class BucketParser {
     public static final String EXPECTED =
-            "minute, hour, day, week, month, year, or a duration of at least one second and less" + " than a day, such as 10s, 5m or 1h30m";
+            "minute, hour, day, week, month, year, or a duration of at least one second and less"
+                    + " than a day, such as 10s, 5m or 1h30m";
 
     private static final Map<String, ChronoUnit> UNITS = Map.of(
             "minute", ChronoUnit.MINUTES,
@@ -37,7 +38,7 @@ public final class BucketParser {
 
     private BucketParser() {}
 
-    /** Returns empty if the text is not what is {@link #EXPECTED}. */
+    /** Returns empty unless the string has one of the forms in {@link #EXPECTED}. */
     public static Optional<TimeBuckets> parse(String text, ZoneId zone) {
         Optional<ChronoUnit> unit = Words.find(UNITS, text);
         if (unit.isEmpty()) {

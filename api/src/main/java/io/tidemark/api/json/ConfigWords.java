@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the values of configs for people, such as "7 days" or "unlimited". It rounds nothing. */
+/** Formats config values for display, such as "7 days" or "unlimited". It rounds nothing. */
 public final class ConfigWords {
     private static final List<Map.Entry<String, Long>> SIZE_UNITS = List.of(
             Map.entry("TB", 1_000_000_000_000L),

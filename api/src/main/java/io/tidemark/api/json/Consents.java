@@ -27,9 +27,9 @@ public final class Consents {
     }
 
     /** Returns the error for a request that lacks these confirmations. */
-    public static HttpErrorException refusal(List<Need> open) {
+    public static HttpErrorException refusal(List<Need> unconfirmed) {
 
-        String message = open.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add " + open.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and ")) + " to the list \"allow\".";
-        return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(open)));
+        String message = unconfirmed.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add " + unconfirmed.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and ")) + " to the list \"allow\".";
+        return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(unconfirmed)));
     }
 }

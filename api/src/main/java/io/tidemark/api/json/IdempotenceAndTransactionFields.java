@@ -96,7 +96,8 @@ public record IdempotenceAndTransactionFields(
         }
         if (id.isEmpty() || epoch.isEmpty() || sequence.isEmpty()) {
             throw HttpErrorException.badRequest(
-                    "producer_id, producer_epoch and base_sequence must be used together." + " Specify all three, or none.");
+                    "producer_id, producer_epoch and base_sequence must be used together."
+                            + " Specify all three, or none.");
         }
         if (id.get() == NONE) {
             return Optional.empty();

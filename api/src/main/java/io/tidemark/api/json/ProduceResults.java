@@ -23,7 +23,8 @@ public final class ProduceResults {
 
     private static final KafkaErrorDetails KEY_OF_OTHER_RECORD = new KafkaErrorDetails(
                     KafkaError.INVALID_RECORD,
-                    "This record was not stored: an earlier request with the same Idempotency-Key" + " or sequence number stored different content. Send it with a new key or number.")
+                    "This record was not stored: an earlier request with the same Idempotency-Key"
+                            + " or sequence number stored different content. Send it with a new key or number.")
             .named(ErrorName.IDEMPOTENCY_KEY_REUSED);
 
     private final List<ResultOrError<RecordAppendResult>> results;
@@ -76,7 +77,7 @@ public final class ProduceResults {
         }
         HttpError error = HttpErrorConverter.problem(failure);
         if (isIdempotent && mayHaveStored && error.status() == UNAVAILABLE) {
-            // A client that took the record for not stored would send it again with a new key.
+            // With status 503, a client would assume that the record was not stored, and resend it with a new key.
             return HttpErrorConverter.outcomeUnknown(
                     error.message() + " An earlier attempt may have stored the record, so repeat the same request.");
         }
@@ -97,7 +98,10 @@ public final class ProduceResults {
         return cause;
     }
 
-    /** An unknown outcome comes first, then other server errors, then invalid records, then the ones they stopped. */
+    /**
+     * Ranks errors, from highest to lowest: an unknown outcome, other server errors, an invalid record, and a record
+     * that was not attempted because of another one.
+     */
     private static int rank(HttpError error) {
         if (error.status() >= 500) {
             return error.status();

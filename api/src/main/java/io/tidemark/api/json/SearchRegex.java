@@ -9,13 +9,16 @@ import io.tidemark.schemas.record.RegexSize;
 import java.util.function.Predicate;
 
 /**
- * A regular expression that a user searches for. RE2/J never backtracks, so its time is at most the length of a text
- * times the steps of the expression. Thread-safe.
+ * A regular expression that a user searches for. RE2/J never backtracks, so its run time is bounded by the length of
+ * the text times the size of the expression. Thread-safe.
  */
 final class SearchRegex implements Predicate<Bytes> {
     private static final int MAX_STEPS = 1_000;
 
-    /** A page ends between two records. A record that may need more than this watches the CPU budget itself. */
+    /**
+     * The CPU budget is normally checked between records. A match that may cost more than this also checks it as it
+     * runs.
+     */
     private static final long MAX_UNWATCHED_COST = 10_000_000;
 
     private static final int CHARS_BETWEEN_CHECKS = 4_096;
@@ -39,7 +42,7 @@ final class SearchRegex implements Predicate<Bytes> {
         this.pattern = Pattern.compile(text, Pattern.MULTILINE | (ignoresCase ? Pattern.CASE_INSENSITIVE : 0));
     }
 
-    /** Returns how many times as long as a search for a text this can take. */
+    /** Returns the worst-case cost, as a multiple of the cost of searching for a plain string. */
     long cost() {
         return steps;
     }
@@ -53,7 +56,7 @@ final class SearchRegex implements Predicate<Bytes> {
         });
     }
 
-    /** Refuses the request in the middle of a match, when its CPU time is used up. */
+    /** Aborts a running match when the request's CPU time is used up. */
     private record WatchedText(String text) implements CharSequence {
         @Override
         public char charAt(int index) {

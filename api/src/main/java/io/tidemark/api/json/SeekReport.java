@@ -9,14 +9,20 @@ import io.tidemark.wire.ProblemData;
 import java.util.List;
 import java.util.Locale;
 
-/** Judges the seek of a group, a subscription or a queue by its effect, and keeps that for the answer. For one request. */
+/**
+ * Decides whether the seek of a group, a subscription or a queue needs confirmation, and keeps its effects for the
+ * response. Each request has its own instance.
+ */
 public final class SeekReport {
     private final boolean validatesOnly;
     private final boolean maySkip;
     private List<SeekEffect> effects = List.of();
     private long skippedWithoutConsent;
 
-    /** @param isToTime whoever names an offset has chosen what is skipped, but a time does not show that */
+    /**
+     * @param isToTime only a seek to a time needs confirmation, because a caller who specifies an offset knows what it
+     *     skips
+     */
     public SeekReport(boolean isToTime, boolean validatesOnly, List<Consent> allowed) {
         this.validatesOnly = validatesOnly;
         this.maySkip = !isToTime || allowed.contains(Consent.SKIP_RECORDS);
@@ -34,7 +40,7 @@ public final class SeekReport {
         return approves(planned, /* isNewReader= */ false);
     }
 
-    /** Returns whether the seek shall be made. No record waits for a new reader. */
+    /** Returns whether to perform the seek. A new reader has no unprocessed records, so it needs no confirmation. */
     public boolean approves(List<SeekEffect> planned, boolean isNewReader) {
         effects = planned;
         skippedWithoutConsent = maySkip || validatesOnly || isNewReader

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 /** Parses timestamps in requests: epoch milliseconds, dates, and times with a UTC offset. No time is before 1970. */
 public final class TimestampParser {
     public static final String EXPECTED =
-            "use epoch milliseconds (0 or more), a date in UTC such as 2026-01-31, or an RFC 3339" + " time with a UTC offset, such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
+            "use epoch milliseconds (0 or more), a date in UTC such as 2026-01-31, or an RFC 3339"
+                    + " time with a UTC offset, such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
 
     private static final Pattern TIME = Pattern.compile("(?<date>\\d{4}-\\d{2}-\\d{2})(?:[Tt ]"
             + "(?<time>\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?)(?:(?<=\\.\\d{9})\\d{1,21})?"

@@ -26,16 +26,20 @@ public final class WriteConditionJson {
 
     private static final HttpError OTHER_TOPIC = new HttpError(
             40902,
-            "This request stored nothing: the topic's id differs from the id in the condition." + " The topic was deleted and created again, or the offsets belong to another topic. Read again.");
+            "This request stored nothing: the topic's id differs from the id in the condition."
+                    + " The topic was deleted and created again, or the offsets belong to another topic. Read again.");
 
     private static final HttpError BUSY = temporary(
             50302,
-            "This request stored nothing: it conflicted with other writes to the partition too" + " often, or it timed out. Send the same request again.",
+            "This request stored nothing: it conflicted with other writes to the partition too"
+                    + " often, or it timed out. Send the same request again.",
             Optional.empty());
 
     private static final HttpError OUTCOME_UNKNOWN = temporary(
             50303,
-            "It is not known whether the records were stored." + " Send the same request with the same Idempotency-Key." + " Without that key, a retry can fail with status 412 because these records were already stored.",
+            "It is not known whether the records were stored."
+                    + " Send the same request with the same Idempotency-Key."
+                    + " Without that key, a retry can fail with status 412 because these records were already stored.",
             Optional.of(BatchAppendResult.OUTCOME_UNKNOWN));
 
     private WriteConditionJson() {}
@@ -48,7 +52,8 @@ public final class WriteConditionJson {
                 && records.stream().flatMap(record -> record.key().stream()).anyMatch(NewPayload::hasSchema)) {
             throw fields.invalid(
                     "scope",
-                    "cannot be key if the key has a schema, because its bytes depend on the schema" + " version. Use the scope partition, or a key without a schema");
+                    "cannot be key if the key has a schema, because its bytes depend on the schema"
+                            + " version. Use the scope partition, or a key without a schema");
         }
         Map<Integer, Long> endOffsets = endOffsets(fields);
         Optional<Long> endOffset = fields.number("end_offset", 0, Long.MAX_VALUE);
@@ -107,7 +112,8 @@ public final class WriteConditionJson {
             case DELETED ->
                 new HttpError(
                         41602,
-                        lead + " begins at offset " + offset + ", which is above the condition's offset, so the deleted records cannot be" + " checked. Read again. To ignore them, use that offset: --if-end " + offset + " in the CLI, and " + (offset - 1) + " in a client.");
+                        lead + " begins at offset " + offset + ", which is above the condition's offset, so the deleted records cannot be"
+                                + " checked. Read again. To ignore them, use that offset: --if-end " + offset + " in the CLI, and " + (offset - 1) + " in a client.");
         };
         return ApiReply.json(error.status(), error.toProblem().at(Optional.of(unmet.partition()), offset))
                 .with(error.headers());

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The format {@code access}: the common and combined logs of Apache and nginx, also with more at the end. */
+/**
+ * The format {@code access}: the common and combined logs of Apache and nginx, with optional extra fields at the end.
+ */
 final class AccessLogFormat implements LogFormat {
     private static final LinePattern START =
             LinePattern.compile("<client> <_> <user> [<time>] \"<request>\" <status> <*json>");
@@ -32,7 +34,7 @@ final class AccessLogFormat implements LogFormat {
     /** Apache and nginx write this for any value that a request does not have. */
     private static final Bytes MISSING = Bytes.utf8("-");
 
-    /** Later lines, such as a stack trace, belong to the rest. */
+    /** Parses the first line. Further lines, such as a stack trace, become part of {@link ParsedLine#rest}. */
     @Override
     public Optional<ParsedLine> parse(Bytes text) {
         int lineEnd = Ascii.endOfLine(text, 0);
@@ -71,7 +73,10 @@ final class AccessLogFormat implements LogFormat {
         return FIELDS.contains(field) && QUOTED_REQUEST.hasLiteralsInOrder(text);
     }
 
-    /** With a prefix, such as that of syslog, each field would get the wrong word. The user would get several. */
+    /**
+     * Rejects a line with a prefix, such as syslog's, which would shift all fields. Such a line is recognized by having
+     * several words in the field {@code user}.
+     */
     private static boolean isStart(ParsedLine start) {
         Bytes user = start.valueOf("user");
         Bytes status = start.valueOf("status");
@@ -90,7 +95,10 @@ final class AccessLogFormat implements LogFormat {
         return digits > 0 && digits == text.size();
     }
 
-    /** A malformed request has no method and no path, so it stays whole. */
+    /**
+     * Combines the fields of both parts, and splits {@code request} into method, path and protocol, unless it is
+     * malformed.
+     */
     private static ParsedLine joined(ParsedLine start, ParsedLine end) {
         List<Field> fields = new ArrayList<>();
         for (Field field : start.fields()) {

@@ -41,7 +41,10 @@ final class LambdaFormat implements LogFormat {
     private static final List<String> LEVELS =
             List.of("TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL");
 
-    /** Logging libraries write their levels in lower case, so one condition finds their errors and the runtime's. */
+    /**
+     * Levels are converted to the lower case that logging libraries use, so that one condition matches both kinds of
+     * lines.
+     */
     private static final Map<Bytes, Bytes> IN_LOWER_CASE = LEVELS.stream()
             .collect(Collectors.toUnmodifiableMap(Bytes::utf8, level -> Bytes.utf8(level.toLowerCase(Locale.ROOT))));
 
@@ -79,7 +82,7 @@ final class LambdaFormat implements LogFormat {
         return Stream.of(texts).map(Bytes::utf8).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Other logs have a field {@code level} too, so it does not count. */
+    /** Returns whether a field is specific to this format. {@code level} is not, because other logs have it too. */
     static boolean hasField(String field) {
         return isOfPlatform(field) || (PREFIX_FIELDS.contains(field) && !field.equals(ParsedLine.LEVEL));
     }
@@ -151,7 +154,9 @@ final class LambdaFormat implements LogFormat {
         return new ParsedLine(line.fields(), line.rest(), level);
     }
 
-    /** Other programs also begin their lines with three words and tabs. */
+    /**
+     * Validates the time and the level, because other programs also start their lines with three tab-separated words.
+     */
     private static boolean hasPrefix(ParsedLine line) {
         Bytes time = line.valueOf("lambda.time");
         return isTime(time)

@@ -27,7 +27,7 @@ final class LinePattern implements LogFormat {
         this.placeholders = placeholders;
     }
 
-    /** @throws IllegalArgumentException if the text is no pattern; the message says what to write */
+    /** @throws IllegalArgumentException if the string is not a valid pattern; the message says what to write */
     static LinePattern compile(String pattern) {
         if (pattern.length() > MAX_CHARS) {
             throw new IllegalArgumentException("a pattern can have at most " + MAX_CHARS + " characters");
@@ -63,7 +63,8 @@ final class LinePattern implements LogFormat {
         int end = pattern.indexOf('>', bracket);
         String name = pattern.substring(bracket + 1, Math.max(bracket + 1, end));
         if (!name.matches("[^\\s<\\\\*]*[^\\s<\\\\*.]|\\*json|\\*logfmt")) {
-            throw new IllegalArgumentException("the < at position " + (bracket + 1) + " of the pattern does not start a placeholder, such as <name>, <_>, <*json> or" + " <*logfmt>. Write \\< for the character itself");
+            throw new IllegalArgumentException("the < at position " + (bracket + 1) + " of the pattern does not start a placeholder, such as <name>, <_>, <*json> or"
+                    + " <*logfmt>. Write \\< for the character itself");
         }
         return name;
     }
@@ -78,7 +79,8 @@ final class LinePattern implements LogFormat {
         if (pattern.startsWith("<", backslash + 1) || pattern.startsWith("\\", backslash + 1)) {
             return pattern.charAt(backslash + 1);
         }
-        throw new IllegalArgumentException("a pattern supports only the escapes \\t, \\n, \\< and \\\\." + " It is not a regular expression, so all other characters match literally");
+        throw new IllegalArgumentException("a pattern supports only the escapes \\t, \\n, \\< and \\\\."
+                + " It is not a regular expression, so all other characters match literally");
     }
 
     /** @param literals the text before each name, and that after the last one */
@@ -136,7 +138,10 @@ final class LinePattern implements LogFormat {
         return line.slice(start, end - start);
     }
 
-    /** Any sentence has the literals of a pattern that has only spaces between its placeholders. */
+    /**
+     * A pattern with only spaces between its placeholders would resemble any sentence, so it never reports a hidden
+     * field.
+     */
     @Override
     public boolean mayHide(String field, Bytes text) {
         boolean hasField = placeholders.stream().anyMatch(each -> each.name().equals(field));

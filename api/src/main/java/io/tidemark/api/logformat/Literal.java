@@ -11,7 +11,7 @@ final class Literal {
     /** Has no two spaces in a row. */
     private final byte[] text;
 
-    /** For each number of matched bytes, how many of them can begin another match. */
+    /** The failure function: for each number of matched bytes, how many of the last ones can start another match. */
     private final int[] overlaps;
 
     Literal(String typed) {

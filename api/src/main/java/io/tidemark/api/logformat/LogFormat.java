@@ -14,8 +14,8 @@ interface LogFormat {
     Optional<ParsedLine> parse(Bytes line);
 
     /**
-     * Returns whether this format has the field, and a text that it does not fit resembles its lines. Only a format
-     * that finds fields by their position needs this, because other lines contain the names of their fields.
+     * Returns whether a text that this format cannot parse may still contain the field, because it resembles the
+     * format's lines. Only positional formats need this. In other formats, the field's name appears in the text.
      */
     default boolean mayHide(String field, Bytes text) {
         return false;

@@ -75,17 +75,22 @@ public final class LogFormats {
         return !typed.contains(NO_FIELDS);
     }
 
-    /** Returns whether a format may give fields to a text that only {@linkplain #looksLikeJsonObject looks like JSON}. */
+    /**
+     * Returns whether a format may give fields to a text that only {@linkplain #looksLikeJsonObject looks like JSON}.
+     */
     public boolean mayFitBrokenJson() {
         return typed.contains("json") || formats.stream().anyMatch(LinePattern.class::isInstance);
     }
 
-    /** Returns whether a text that no format fits resembles a format that finds this field by its position. */
+    /** Returns whether an unparsed text resembles a positional format that has this field. */
     public boolean mayHide(String field, Bytes text) {
         return formats.stream().anyMatch(format -> format.mayHide(field, text));
     }
 
-    /** Returns whether a line can give this field a value that the line itself has only in upper case. */
+    /**
+     * Returns whether parsing can convert this field to lower case, so that its value may not appear literally in the
+     * line.
+     */
     public boolean convertsToLowerCase(String field) {
         return field.equals(ParsedLine.LEVEL) && typed.contains("lambda");
     }

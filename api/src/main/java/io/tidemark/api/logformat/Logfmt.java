@@ -12,7 +12,7 @@ import java.util.Optional;
  * line with other text, such as a stack trace, begins the rest.
  */
 final class Logfmt {
-    /** A pair of three bytes needs a hundred in the heap. */
+    /** Limits memory use: a pair can be three bytes in the line, but needs about a hundred on the heap. */
     private static final int MAX_PAIRS = 10_000;
 
     /** Other punctuation would let a URL or a prefix such as {@code INFO:root:} pass as a part of the key. */

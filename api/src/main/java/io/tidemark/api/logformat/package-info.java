@@ -1,4 +1,4 @@
-/** Finds the fields in a line of text, as a schema does in Avro. Reads and stats use it for values that are not JSON. */
+/** Parses log lines into fields. Reads and stats use it for values that are not JSON. */
 @NullMarked
 package io.tidemark.api.logformat;
 

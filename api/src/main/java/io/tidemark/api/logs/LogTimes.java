@@ -11,7 +11,7 @@ public final class LogTimes {
     /** A record that is far ahead would block the retention of all later records. */
     private static final long MAX_AHEAD_MS = Duration.ofDays(1).toMillis();
 
-    /** The topic checks the age a moment later, when the record is older. */
+    /** The topic checks a record's age again a moment later. This margin keeps that check from failing. */
     private static final long AGE_MARGIN_MS = Duration.ofSeconds(30).toMillis();
 
     private final long nowMs;

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads OTLP's JSON encoding. A scalar that does not fit its type stays a string, so that it does not cost the sender
- * its batch. Used by one thread.
+ * Reads OTLP's JSON encoding. A scalar that does not fit its type stays a string, so that one bad value does not make
+ * the sender lose its whole batch. Used by one thread.
  */
 final class OtlpJsonReader implements OtlpReader {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -27,7 +27,7 @@ final class OtlpJsonReader implements OtlpReader {
 
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,20}");
     private static final Pattern DECIMAL = Pattern.compile("-?\\d{1,400}(\\.\\d{1,400})?([eE][+-]?\\d{1,3})?");
-    /** JavaScript leaves half of a pair when it cuts a string. UTF-8 cannot encode that. */
+    /** JavaScript can leave an unpaired surrogate when it truncates a string. UTF-8 cannot encode that. */
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private static final Pattern HEX = Pattern.compile("\\p{XDigit}*");
@@ -73,7 +73,10 @@ final class OtlpJsonReader implements OtlpReader {
         }
     }
 
-    /** OTLP allows only lowerCamelCase. But with other names ignored, a sender would lose its logs with status 200. */
+    /**
+     * Also accepts snake_case, although OTLP allows only lowerCamelCase. If such fields were ignored, their sender
+     * would get status 200 and lose its logs.
+     */
     private static @Nullable OtlpField find(List<OtlpField> known, String name) {
         for (OtlpField field : known) {
             if (field.jsonName.equals(name) || field.protoName.equals(name)) {

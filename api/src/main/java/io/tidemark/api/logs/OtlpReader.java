@@ -8,8 +8,8 @@ import java.util.List;
  * Reads one of OTLP's two encodings, field by field. An {@link IOException} means that the body is malformed.
  *
  * <p>OTLP's generated classes are not used, for three reasons. They refuse a whole request for one string with invalid
- * UTF-8, which the Collector forwards from log files. They hold the whole request as objects, which can need forty times
- * its size. And Protobuf's JSON parser reads a hex id as base64.
+ * UTF-8, which the Collector forwards from log files. They hold the whole request as objects, which can need forty
+ * times its size. And Protobuf's JSON parser reads a hex id as base64.
  */
 interface OtlpReader {
     interface FieldHandler {

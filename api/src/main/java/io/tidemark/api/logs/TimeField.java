@@ -78,7 +78,7 @@ public final class TimeField {
         if (!NUMBER.matcher(text).matches()) {
             return TimestampParser.parse(text);
         }
-        // For the years 1973 to 5138, the number of digits tells the unit. Other numbers are no epoch times.
+        // For the years 1973 to 5138, the number of digits tells the unit. Other numbers are not epoch times.
         BigDecimal number = new BigDecimal(text);
         return switch (number.precision() - number.scale()) {
             case 9, 10, 11 -> Optional.of(number.movePointRight(3).longValue());

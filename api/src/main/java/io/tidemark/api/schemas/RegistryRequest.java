@@ -102,7 +102,8 @@ record RegistryRequest(ApiRequest request) {
         }
         for (String field : RULE_SETS) {
             if (body.path(field).valueStream().anyMatch(rules -> !rules.isEmpty())) {
-                throw SchemaError.RULE_SET.exception("The field " + field + " has rules, but this registry does not support rule sets or field encryption." + " Nothing was stored.");
+                throw SchemaError.RULE_SET.exception("The field " + field + " has rules, but this registry does not support rule sets or field encryption."
+                        + " Nothing was stored.");
             }
         }
         return body;

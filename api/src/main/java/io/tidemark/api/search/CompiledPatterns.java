@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * Patterns in the syntax of Lambda's event filters, checked against the limits of a query. Thread-safe.
  *
- * @param paths those of the fields that they test
+ * @param paths the paths of the fields that the patterns test
  */
 record CompiledPatterns(AnyOf any, List<String> paths, PathNode tree, int sizeBytes) {
     private static final int MAX_STARS = 10;
@@ -29,7 +29,10 @@ record CompiledPatterns(AnyOf any, List<String> paths, PathNode tree, int sizeBy
     private static final int BYTES_PER_CHAR = 200;
     private static final int BYTES_PER_OPERATOR = 20_000;
 
-    /** Each call to a subscriber needs its filters, and a range of numbers takes milliseconds to compile. */
+    /**
+     * Cached, because each invocation of a subscriber needs its filters, and a numeric range takes milliseconds to
+     * compile.
+     */
     private static final LruCache<List<String>, CompiledPatterns> COMPILED =
             LruCache.ofVaryingEntries(MAX_CACHED, CompiledPatterns::sizeBytes);
 
@@ -87,7 +90,7 @@ record CompiledPatterns(AnyOf any, List<String> paths, PathNode tree, int sizeBy
         });
     }
 
-    /** Lambda's API and Terraform have each pattern in a field, and users copy their filters from there. */
+    /** Lambda's API and Terraform wrap each pattern in a field {@code Pattern}, which users copy by mistake. */
     private static void refuseWrapper(JsonNode pattern) {
         pattern.fieldNames().forEachRemaining(name -> {
             if (name.equalsIgnoreCase("Pattern")) {

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A condition as users type it, such as {@code user.id=7}. The web page reads the same ones, in conditions.js.
+ * A condition as users type it, such as {@code user.id=7}. The web UI parses the same syntax in conditions.js.
  *
  * @param typed the value as the user has written it, with its quotes
  */
@@ -30,11 +30,14 @@ public record Condition(String path, String operator, String typed) {
             "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s++(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
-    /** A value in other quotes, with the rest of an operator, or with a second condition. It needs double quotes. */
+    /**
+     * Matches a value that is probably a syntax mistake: it is in single or other quotes, starts with part of an
+     * operator, or contains a second condition. Such a value is only accepted in double quotes.
+     */
     private static final Pattern LOOKS_LIKE_SYNTAX = Pattern.compile(
             "['‘“`].*['’”`]|[=<>!~\"].*|.*(?:&&|\\|\\|).*|(?>.*?[\\s,;|]|[^?&]*&).*[=<>].*", Pattern.DOTALL);
 
-    /** The query of a URL, and the parameters of a media type. Their "=" begins no second condition. */
+    /** The "=" in a URL's query string, or in the parameters of a media type, does not start a second condition. */
     private static final Pattern QUERY = Pattern.compile("\\?[^\\s=?]++=(?:(?!&&|\\|\\|)\\S)*+");
 
     private static final Pattern MEDIA_PARAMETER =
@@ -48,7 +51,7 @@ public record Condition(String path, String operator, String typed) {
     /** The value of one option: alternatives with "or" between them. Each has conditions with "and" between them. */
     public record AnyOf(List<List<Condition>> alternatives, String typed) {}
 
-    /** @throws IllegalArgumentException if the text is no list of conditions; the message says what to write */
+    /** @throws IllegalArgumentException if the string is not a list of conditions; the message says what to write */
     public static AnyOf parse(String text) {
         if (text.length() > EventFilter.MAX_CHARS) {
             throw new IllegalArgumentException("conditions can have at most " + EventFilter.MAX_CHARS + " characters");
@@ -80,7 +83,8 @@ public record Condition(String path, String operator, String typed) {
         if (typed.group(1).replaceAll("\\([^()]*\\)", "").contains("(")
                 && !typed.group(1).startsWith("\"")) {
             throw new IllegalArgumentException(
-                    "conditions do not support parentheses. \"and\" binds tighter than \"or\":" + " write a=1 and c=3 or b=2 and c=3");
+                    "conditions do not support parentheses. \"and\" binds tighter than \"or\":"
+                            + " write a=1 and c=3 or b=2 and c=3");
         }
     }
 
@@ -102,12 +106,12 @@ public record Condition(String path, String operator, String typed) {
                                     : ". Write a number as 1200.5, and a date as 2026-05-20"));
         }
         if (!condition.isQuoted()) {
-            condition.requireOneReading(/* isLast= */ typed.group(4) == null);
+            condition.requireUnambiguous(/* isLast= */ typed.group(4) == null);
         }
         return condition;
     }
 
-    private void requireOneReading(boolean isLast) {
+    private void requireUnambiguous(boolean isLast) {
         String literal = with(operator, TextNode.valueOf(typed).toString());
         String rest = QUERY.matcher(typed).replaceAll("?");
         if (MEDIA_TYPE.matcher(rest).lookingAt()) {
@@ -142,7 +146,7 @@ public record Condition(String path, String operator, String typed) {
         return !text().equals(typed);
     }
 
-    /** In double quotes, a star is only a star. */
+    /** An asterisk is a wildcard only outside of double quotes. */
     public boolean hasWildcard() {
         return typed.contains("*") && !isQuoted();
     }
@@ -152,7 +156,10 @@ public record Condition(String path, String operator, String typed) {
         return path.equals("key") && operator.equals("=") && !hasWildcard();
     }
 
-    /** The filters have no operator for {@code !=} in any case, and a key is found by its bytes. */
+    /**
+     * Returns whether this must be case-sensitive. Filters have no case-insensitive {@code !=}, and keys are matched by
+     * bytes.
+     */
     public boolean needsCase() {
         return isKey() || operator.equals("!=");
     }
@@ -165,7 +172,7 @@ public record Condition(String path, String operator, String typed) {
                         : operator.startsWith(">") && other.operator.startsWith("<"));
     }
 
-    /** Beside JSON, this takes {@code True} and {@code .5}. */
+    /** Returns the value as a JSON scalar. Besides valid JSON, it accepts forms such as {@code True} and {@code .5}. */
     public JsonNode value() {
         String literal = typed.matches("(?i)true|false")
                 ? typed.toLowerCase(Locale.ROOT)
@@ -174,12 +181,18 @@ public record Condition(String path, String operator, String typed) {
         return json.isContainerNode() ? TextNode.valueOf(typed) : json;
     }
 
-    /** Without quotes, {@code 7} and {@code true} also stand for their text: logs and tables often have only texts. */
+    /**
+     * Without quotes, {@code 7} and {@code true} also match the same string, because logs and CSV files often have only
+     * strings.
+     */
     private List<JsonNode> meanings() {
         return value().isTextual() ? List.of(value()) : List.of(value(), TextNode.valueOf(typed));
     }
 
-    /** Returns whether this asks for a text that has only one spelling, unlike a number or a time. */
+    /**
+     * Returns whether this tests for equality with a plain string, which unlike a number or a time has only one
+     * spelling.
+     */
     public boolean equalsText() {
         return operator.equals("=") && value().isTextual() && !hasWildcard() && !Comparison.isTimeOrMonth(text());
     }
@@ -202,7 +215,10 @@ public record Condition(String path, String operator, String typed) {
         return allowed;
     }
 
-    /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
+    /**
+     * Returns the filter lists for this condition, all of which must match. A lower bound is combined with each upper
+     * bound on the same field, so that the same array element must satisfy both.
+     */
     private List<ArrayNode> allowedAmong(List<Condition> all, boolean ignoresCase) {
         if (hasWildcard()) {
             ArrayNode allowed = NODES.arrayNode();
@@ -258,7 +274,7 @@ public record Condition(String path, String operator, String typed) {
                 .set(names[0], names.length == 1 ? allowed : NODES.objectNode().set(names[1], allowed));
     }
 
-    /** Only the lists of {@code =} have plain texts. */
+    /** Makes the plain strings in a list case-insensitive. Only the lists for {@code =} contain any. */
     private static ArrayNode inAnyCase(ArrayNode allowed) {
         ArrayNode caseless = NODES.arrayNode();
         allowed.forEach(entry -> caseless.add(
@@ -268,7 +284,9 @@ public record Condition(String path, String operator, String typed) {
         return caseless;
     }
 
-    /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
+    /**
+     * Returns filters for the records that meet this condition, and also match one of these filters, if there are any.
+     */
     ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean ignoresCase) {
         ArrayNode all = filters;
         for (ArrayNode allowed : allowedAmong(conditions, ignoresCase)) {

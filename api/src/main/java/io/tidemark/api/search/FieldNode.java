@@ -12,7 +12,7 @@ import java.util.Optional;
  * because a nested pattern must hold within one element.
  */
 sealed interface FieldNode {
-    /** Returns the value as JSON. For an object or array, only the end of a path has it. */
+    /** Returns the value as JSON. An object or array has its JSON only if a path of the query ends at it. */
     String json();
 
     /** Returns a string as JSON. */

@@ -25,10 +25,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only reader of fields. It takes all paths of a query, reads each record once, and returns its {@link Fields}. They
- * come from JSON, from the JSON of a schema, or from the format of a log line. Thread-safe.
+ * The only reader of fields. It takes all paths of a query, reads each record once, and returns its {@link Fields}.
+ * They come from JSON, from the JSON of a schema, or from the format of a log line. Thread-safe.
  *
- * <p>Loops that run for each record have no iterator, here and in the users of the tree, because C1 would allocate it.
+ * <p>Loops that run for each record have no iterator, here and in the code that walks the tree, because the C1 compiler
+ * would allocate it.
  */
 final class FieldScanner {
     private static final JsonFactory STRICT_JSON = JsonFactory.builder()
@@ -36,7 +37,10 @@ final class FieldScanner {
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .build();
 
-    /** Python writes NaN and Infinity into its JSON. A subscription keeps Lambda's rule, for which that is a text. */
+    /**
+     * Python writes NaN and Infinity into its JSON. Subscriptions follow Lambda, which treats such a value as plain
+     * text.
+     */
     static final JsonFactory JSON_OF_READS = STRICT_JSON
             .rebuild()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -46,10 +50,10 @@ final class FieldScanner {
     private final LogFormats formats;
     private final boolean isForRead;
 
-    /** A copy, so that the names which it remembers go with the query. */
+    /** Each query has its own factory, so that the field names that Jackson caches are freed with the query. */
     private final JsonFactory parsers;
 
-    /** Gives the JSON of a key or value that has a schema. */
+    /** Provides the JSON of a key or value that has a schema. */
     @FunctionalInterface
     interface DecodedJson {
         Optional<Bytes> of(RecordPart part);
@@ -77,7 +81,7 @@ final class FieldScanner {
     Fields scan(StoredRecord record, RecordDecoder decoder, DecodedJson decoded) throws TooCostlyException {
         PathNode keyPaths = paths.child("key");
         PathNode valuePaths = paths.child("value");
-        // A decoder may wait for the store, so it runs before the memory is taken.
+        // Decoding may wait for the store, so it happens before any memory is reserved.
         Optional<Source> key =
                 keyPaths == null ? Optional.empty() : source(RecordPart.KEY, keyPaths, record, decoder, decoded);
         Optional<Source> value =
@@ -176,7 +180,7 @@ final class FieldScanner {
         return Optional.of(source.mayBeLine() && !part.isContainer() ? withLine(part, source.paths(), trees) : part);
     }
 
-    /** The parser does not check the strings that it skips. */
+    /** Also validates UTF-8, because the parser does not validate the strings that it skips. */
     private static boolean mayBeJson(Bytes bytes) {
         return !bytes.isEmpty()
                 && "{[\" \t\r\n".indexOf(bytes.at(0)) >= 0
@@ -185,7 +189,7 @@ final class FieldScanner {
     }
 
     private Part withLine(Part part, PathNode valuePaths, JsonTreeReader trees) throws TooCostlyException {
-        // A writer of JSON stores a line as a string.
+        // A producer that serializes its values as JSON stores a log line as a JSON string.
         Bytes text = part.json().orElse(null) instanceof Scalar string ? Bytes.utf8(string.text()) : part.bytes();
         Optional<ParsedLine> line = formats.parse(text);
         if (line.isEmpty()) {

@@ -26,10 +26,10 @@ public final class FieldSelection {
     /** Each leaf repeats the names of the objects around it, so deep JSON would need quadratic memory. */
     private static final int MAX_NAME_CHARS = 200;
 
-    /** The leaves must leave room for their record in its page. */
+    /** Limits the leaves, so that they still fit into a page together with their record. */
     private static final int MAX_CHARS_OF_LEAVES = 100_000;
 
-    /** A record whose fields have more is too large for any page, so more need not be built. */
+    /** Extraction stops at this size, because the record is then too large for any page anyway. */
     private static final int MAX_CHARS = 8 << 20;
 
     private static final Pattern INDENTATION = Pattern.compile("[\\r\\n\\t]\\s*");
@@ -41,7 +41,7 @@ public final class FieldSelection {
     private final FieldScanner scanner;
 
     /**
-     * @param names as conditions name them, or {@code *}
+     * @param names field names in the syntax of conditions, or {@code *}
      * @throws IllegalArgumentException if there are too many, or one is empty or too long
      */
     public FieldSelection(List<String> names, LogFormats formats) {

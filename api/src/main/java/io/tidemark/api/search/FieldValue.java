@@ -22,9 +22,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What one record has in one {@link StatsField}: either its numbers, or its values as they are. Immutable once read. */
+/**
+ * What one record has in one {@link StatsField}: either its numbers, or its values as they are. Immutable once read.
+ */
 public final class FieldValue {
-    /** It keeps no more of a record. If {@link #chars} is higher, its values or numbers are incomplete. */
+    /**
+     * The most characters that are kept of one record. If {@link #chars} is higher, the values or numbers are
+     * incomplete.
+     */
     public static final int MAX_CHARS = 100_000;
 
     /** A {@link #name} with more characters may be incomplete. */
@@ -33,7 +38,10 @@ public final class FieldValue {
     /** The most digits of a number, and its largest exponent. */
     private static final int MAX_DIGITS = 400;
 
-    /** Each addition costs the digits of its sum. This many take a part of a second. */
+    /**
+     * Limits the CPU time for one record to a fraction of a second. An addition's cost is the number of digits in its
+     * sum.
+     */
     private static final int MAX_ADDED_DIGITS = 10_000_000;
 
     private static final List<String> EMPTY_JSON = List.of("null", "[]", "{}");
@@ -130,7 +138,10 @@ public final class FieldValue {
                 || (node.size() == 1 && node.elements().getFirst() instanceof Array inner && hasSeveralElements(inner));
     }
 
-    /** Returns the number that a schema means by a value, or else its last spelling. */
+    /**
+     * Returns a value as its schema interprets it: as a number if it stands for one, and otherwise in the last of its
+     * spellings.
+     */
     private static Value meantBy(Scalar scalar) {
         Value value = new Value(scalar.text(), scalar.kind() != Scalar.Kind.LITERAL);
         if (scalar.type().equals(ValueType.ANY)) {
@@ -138,7 +149,7 @@ public final class FieldValue {
         }
         for (String spelling : scalar.type().spellings(value.isQuoted() ? '"' + value.text() + '"' : value.text())) {
             Value other = Value.spelled(spelling);
-            // The number for Infinity serves only to order values.
+            // 1e999 stands in for Infinity in comparisons, and must not be aggregated.
             if (other.isQuoted() ? value.isQuoted() : !spelling.contains("1e999")) {
                 value = other;
             }
@@ -189,7 +200,7 @@ public final class FieldValue {
         if (text.length() > 2 * MAX_DIGITS || (value.isQuoted() && Comparison.isCode(text, type.isText()))) {
             return null;
         }
-        // Only a string has a choice of its mark.
+        // The query's decimal separator applies only to strings.
         DecimalMark own = type.isText() || type.equals(ValueType.ANY) ? mark : DecimalMark.UNNAMED;
         try {
             boolean isJsonNumber = !value.isQuoted() && text.charAt(0) <= '9';
@@ -244,7 +255,7 @@ public final class FieldValue {
         return FieldNode.joined(all);
     }
 
-    /** Returns the name of the record's group; null without a value. All spellings of a value have the same name. */
+    /** Returns the value as a group key, or null if there is no value. All spellings of a value have the same key. */
     public @Nullable String name() {
         if (values.size() == 1 && values.getFirst().isQuoted()) {
             return values.getFirst().text();

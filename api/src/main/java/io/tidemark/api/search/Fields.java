@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a {@link FieldScanner} has read of one record. It holds the memory for its tree until it is closed, by the thread
- * that has scanned it.
+ * What a {@link FieldScanner} has read of one record. It holds the memory for its tree until it is closed, by the
+ * thread that has scanned it.
  *
  * @param key empty if the record has none, or no path needs it; the same holds for {@code value}
  * @param headers only those on a path
@@ -34,9 +34,9 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
      * A key, a value, or the value of a header.
      *
      * @param bytes its JSON if a schema has decoded it, and otherwise what is stored
-     * @param json empty unless the bytes are JSON. Without a schema, a bare number or word is no JSON: the key 1.10 is
-     *     a string.
-     * @param line the fields that a format has found in a value that is no JSON object or array
+     * @param json empty unless the bytes are JSON. Without a schema, a bare number or word does not count as JSON: the
+     *     key 1.10 is a string.
+     * @param line the fields that a format has found in a value that is not a JSON object or array
      * @param unparsed the text that is left of such a value
      * @param undecoded why a part that names a schema has no JSON
      */
@@ -62,7 +62,7 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
             return StrictUtf8Codec.decode(bytes.toByteArray());
         }
 
-        /** Returns bytes that are no text in the form that the parameter {@code key} takes. */
+        /** Returns the text, or for binary data the base64 form that the parameter {@code key} accepts. */
         String textOrBase64() {
             return text().filter(plain -> !BINARY.matcher(plain).find())
                     .orElseGet(() -> "base64:" + Base64.getEncoder().encodeToString(bytes.toByteArray()));
@@ -75,7 +75,9 @@ record Fields(Optional<Part> key, Optional<Part> value, List<Header> headers, Wo
         }
     }
 
-    /** @param hasSchema false if the schema is missing. The data may then only look as if it named one. */
+    /**
+     * @param hasSchema false if the schema is missing. The data may then start with a schema id only by coincidence.
+     */
     record Undecoded(String cause, boolean hasSchema) {}
 
     /**

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The operand of a comparison in which each {@code *} stands for any characters, such as {@code {"glob":"/api/*"}}. Unlike
- * Lambda's {@code wildcard}, it also matches the digits of a number, and can ignore the case. Thread-safe.
+ * The operand of a comparison in which each {@code *} stands for any characters, such as {@code {"glob":"/api/*"}}.
+ * Unlike Lambda's {@code wildcard}, it also matches the digits of a number, and can ignore the case. Thread-safe.
  */
 final class Glob {
     private static final String NAME = "glob";
@@ -19,7 +19,7 @@ final class Glob {
 
     private final boolean ignoresCase;
 
-    /** The texts between the stars. */
+    /** The texts between the asterisks. */
     private final List<Bytes> pieces;
 
     private final List<TwoWaySearch> searches;

@@ -22,10 +22,16 @@ final class JsonTreeReader {
     private static final int MAX_NODES = 500_000;
     private static final int MEMORY_PER_NODE = 120;
 
-    /** For each byte of a part: a copy, its text, a copy of one string, and that string in UTF-8. */
+    /**
+     * The worst case for each input byte: a copy of the input, its decoded text, a copy of one string, and that string
+     * in UTF-8.
+     */
     private static final int MEMORY_PER_BYTE = 8;
 
-    /** A factory remembers up to 6,000 names. Larger JSON may have long ones, so it gets a factory of its own. */
+    /**
+     * A factory caches up to 6,000 field names. Larger JSON can have long names, so it gets a temporary factory
+     * instead.
+     */
     private static final int MAX_BYTES_WITH_SHARED_NAMES = 2_048;
 
     private final JsonFactory parsers;
@@ -155,7 +161,9 @@ final class JsonTreeReader {
         return (int) json.currentTokenLocation().getByteOffset();
     }
 
-    /** Returns the object or array at whose end the parser stands; no bytes for the start -1. */
+    /**
+     * Returns the source of the object or array that the parser has just finished, or no bytes if {@code start} is -1.
+     */
     private static Bytes upToHere(JsonParser json, Bytes source, int start) {
         return start < 0 ? Bytes.EMPTY : source.slice(start, offsetOf(json) + 1 - start);
     }

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Tests the {@link Fields} of one record against patterns, and counts the cost. Used by one thread.
  *
  * <p>As in Lambda's Kafka trigger, a subscription's condition counts as met if the data has another format than the
- * condition expects: JSON instead of text, text instead of JSON, or bytes that are not UTF-8. In a read, only fields meet
- * a condition for fields. A condition for text sees JSON as its text, and of other bytes only that they exist.
+ * condition expects: JSON instead of text, text instead of JSON, or bytes that are not UTF-8. In a read, only fields
+ * meet a condition for fields. A condition for text sees JSON as its text, and of other bytes only that they exist.
  *
- * <p>With a schema, a condition is also met by what the JSON means, which its {@link ValueType} says.
+ * <p>With a schema, a condition also matches the typed meaning of the JSON, as given by its {@link ValueType}.
  */
 final class PatternMatcher {
     /** The unit of cost is about the time that one byte of JSON needs. */
@@ -37,7 +37,7 @@ final class PatternMatcher {
     private static final int COST_OF_NODE = 100;
     private static final int COST_OF_NAME = 4;
 
-    /** As an index into a name with dots, this says that all of the name has been found. */
+    /** A special index into a dotted name, which means that the whole name has been matched. */
     private static final int ARRIVED = Integer.MAX_VALUE;
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,3})?");
@@ -52,7 +52,7 @@ final class PatternMatcher {
         void test(Finding finding) throws TooCostlyException;
     }
 
-    /** What the values of one field have shown so far. One that meets the condition is enough. */
+    /** The result so far for the values of one field. It is a match if any of them meets the condition. */
     private static final class Finding {
         final Field condition;
 
@@ -74,7 +74,10 @@ final class PatternMatcher {
         this.mark = mark;
     }
 
-    /** Assumes a comparison of each condition for each byte. JSON without a schema has at most half as many values. */
+    /**
+     * Returns an upper bound, by assuming that each byte is compared with each condition. JSON without a schema has at
+     * most one value for every two bytes.
+     */
     static long maxCostPerByte(List<Field> conditions) {
         long sum = 1;
         for (Field field : conditions) {
@@ -136,7 +139,10 @@ final class PatternMatcher {
         };
     }
 
-    /** Adds a value that counts as missing, if it is uncompared. A condition that a missing value meets stays met. */
+    /**
+     * Records that a value could not be compared. Such a value counts as missing, so nothing is recorded if a missing
+     * value meets the condition.
+     */
     private void addIfUncompared(Finding finding, FilterResult result) throws TooCostlyException {
         if (result.uncompared().isPresent() && !resultOf(finding).isYes()) {
             finding.add(result);
@@ -198,7 +204,7 @@ final class PatternMatcher {
         }
     }
 
-    /** Tests a condition for fields against a part that is no JSON object or array. */
+    /** Tests a condition for fields against a part that is not a JSON object or array. */
     private FilterResult testText(Nested condition, Part part) throws TooCostlyException {
         if (part.undecoded().isPresent()) {
             return FilterResult.of(
@@ -238,7 +244,8 @@ final class PatternMatcher {
         boolean isString = part.json().orElse(null) instanceof Scalar scalar && scalar.kind() == Scalar.Kind.STRING;
         String string = quoted(isString ? ((Scalar) part.json().get()).text() : text.get());
         String value = isNumberFor(leaf, text.get()) ? text.get() : string;
-        // A header such as 1.200 is a text, although it could be JSON.
+        // With a decimal comma, an untyped value such as 1.200 is compared as a string, although it is a valid JSON
+        // number.
         boolean hasMark = mark == DecimalMark.COMMA && part.type().equals(ValueType.ANY);
         finding.add(compare(leaf, value, hasMark ? string : value, part.type(), /* isShown= */ true));
     }
@@ -249,10 +256,10 @@ final class PatternMatcher {
     }
 
     /**
-     * Adds what a node shows for a condition.
+     * Tests a node against the finding's condition, and adds the result.
      *
      * @param from the index from which the condition's name is still to be found in the node
-     * @param isShown false if the record does not have this node, but means it
+     * @param isShown false if the node is not in the record's JSON, but is implied by its schema
      */
     private void visit(Finding finding, FieldNode node, int from, boolean isShown) throws TooCostlyException {
         spend(COST_OF_NODE);
@@ -337,7 +344,10 @@ final class PatternMatcher {
         }
     }
 
-    /** Adds no mismatch. So {@code exists: false} still finds what the JSON does not show. */
+    /**
+     * Tests a value that only the schema implies. A mismatch is not recorded, so {@code exists: false} still matches a
+     * field that is absent from the JSON.
+     */
     private void visitMeant(Finding finding, FieldNode meant, int from) throws TooCostlyException {
         Finding inMeant = new Finding(finding.condition);
         visit(inMeant, meant, from, /* isShown= */ false);

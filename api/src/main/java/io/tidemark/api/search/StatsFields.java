@@ -26,13 +26,16 @@ public final class StatsFields {
 
     /** What a record has for the aggregation. */
     public sealed interface Reading {
-        /** It does not meet the conditions, or they could not compare this value. */
+        /** The record does not meet the conditions, or they could not compare the value in {@code uncompared}. */
         record LeftOut(Optional<Example> uncompared) implements Reading {}
 
-        /** It is too large, or its schema cannot decode it. */
+        /** The record is too large, or its schema cannot decode it. */
         record Unreadable(Example cause) implements Reading {}
 
-        /** @param unread a key or value that may have a missing field, but has no fields to look into */
+        /**
+         * @param unread an example of a key or value that could not be parsed, and that may contain a field that seems
+         *     missing
+         */
         record Values(List<FieldValue> all, Optional<Example> unread) implements Reading {
             public FieldValue of(StatsField field) {
                 return all.get(field.index());
@@ -44,7 +47,7 @@ public final class StatsFields {
     public static final class Builder {
         private final List<StatsField> fields = new ArrayList<>();
 
-        /** @param name as a condition names it */
+        /** @param name a field name in the syntax of conditions */
         public StatsField add(String name, StatsField.Use use) {
             String path = Condition.fullPath(name);
             for (StatsField known : fields) {

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 /**
  * The count, the exact sum and the extremes of some numbers.
  *
- * @param digits the most that one of the numbers has, with the zeros of its exponent
+ * @param digits the largest digit count among the numbers, including the zeros that an exponent stands for
  */
 public record Total(long count, BigDecimal sum, BigDecimal min, BigDecimal max, int digits) {
     public static final Total NONE = new Total(0, BigDecimal.ZERO, BigDecimal.ZERO, BigDecimal.ZERO, 0);

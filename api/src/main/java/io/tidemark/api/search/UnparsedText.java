@@ -16,10 +16,11 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A value, or the end of one, that is not JSON and that no format has divided into fields. It may meet a condition if it
- * may hide the field, and has the text that the condition needs. An ordinary stack trace or banner lacks one of the two.
+ * A value, or the end of one, that is not JSON and that no format could parse. It is reported as a possible match only
+ * if it may contain the field, and also contains the text that the condition looks for. An ordinary stack trace or
+ * banner fails one of these two tests.
  *
- * @param isMessage whether it is the end of a line that a format has fitted
+ * @param isMessage whether it is the end of a line whose beginning a format has parsed
  * @param hasDefaultLevel whether that line's level is only that of its prefix. The message may name another one.
  */
 record UnparsedText(Bytes text, LogFormats formats, boolean isMessage, boolean hasDefaultLevel) {
@@ -118,7 +119,10 @@ record UnparsedText(Bytes text, LogFormats formats, boolean isMessage, boolean h
                 .lookingAt();
     }
 
-    /** The letter of an escape such as {@code \n}, or of a terminal's color such as {@code [36m}, is in no word. */
+    /**
+     * Returns whether a word ends at this index. The letter of an escape such as {@code \n}, or of a terminal color
+     * such as {@code [36m}, does not count as part of a word.
+     */
     private boolean endsInWord(int end) {
         int before = end < 2 ? 0 : text.at(end - 2);
         return isLetter(end - 1) && before != '\\' && !(text.at(end - 1) == 'm' && Character.isDigit(before));
@@ -148,7 +152,7 @@ record UnparsedText(Bytes text, LogFormats formats, boolean isMessage, boolean h
 
     private boolean hasValue(JsonNode value) {
         if (value.isNumber()) {
-            // The digits of 1200 also stand in 1,200, but not side by side.
+            // Only the last three digits are searched for, because 1200 can also be written as 1,200.
             return has(value.asText().replaceFirst("^-?(\\d*?)(\\d{1,3})([.eE].*)?$", "$2"));
         }
         return value.isBoolean() ? hasInAnyCase(value.asText()) : has(value.asText());

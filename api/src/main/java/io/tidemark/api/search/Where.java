@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Turns typed conditions into the parameters {@code key} and {@code filters} of a read.
  *
  * @param all a record must meet each of them
- * @param otherKey a key that is asked for beside the conditions
+ * @param otherKey a key that is requested in addition to the conditions
  * @param otherPatterns patterns of which a record must match one too, if there are any
  */
 public record Where(
@@ -24,14 +24,17 @@ public record Where(
     public void check(boolean hasDecimalComma) {
         if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
             throw new IllegalArgumentException(
-                    "a case-insensitive search does not support != or key=." + " Use a case-sensitive search, and list each spelling");
+                    "a case-insensitive search does not support != or key=."
+                            + " Use a case-sensitive search, and list each spelling");
         }
         if (hasDecimalComma
                 && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
             throw new IllegalArgumentException(
-                    "in a condition, a point is always the decimal separator." + " Write thousands as 1200, and a fraction as 1.2 or 1.2000");
+                    "in a condition, a point is always the decimal separator."
+                            + " Write thousands as 1200, and a fraction as 1.2 or 1.2000");
         }
-        // Each lower bound joins each upper one, and each pattern is nested in the next. So both grow fast.
+        // Each lower bound is combined with each upper bound, and each pattern is nested in the next, so the size grows
+        // quickly.
         if (conditions()
                         .mapToLong(
                                 one -> 1 + conditions().filter(one::isOpposite).count())

@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Refuses to aggregate over several elements of an array that a condition or a group also names. Both take whole
- * records, so the sum of {@code items.price} where {@code items.sku=tea} would include the items that are no tea.
+ * Rejects an aggregation over several elements of an array that a condition or a group also refers to. Conditions and
+ * groups apply to whole records, so the sum of {@code items.price} where {@code items.sku=tea} would include other
+ * items too.
  */
 final class ArrayCheck {
     private final List<String> namedPaths;
 
-    /** For each array that the records have shown, the first of those paths that leads into it. */
+    /** For each array seen so far, the first path in {@link #namedPaths} that leads into it. */
     private final Map<String, Optional<String>> conflicts = new HashMap<>();
 
     /** @param tested the full paths that the conditions test */
@@ -43,7 +44,8 @@ final class ArrayCheck {
                 _ -> namedPaths.stream()
                         .filter(path -> (path + ".").startsWith(array + "."))
                         .findFirst());
-        return conflict.map(path -> HttpErrorException.badRequest("Cannot aggregate " + name + " with a condition or a group on " + Condition.nameOf(path) + ": " + Condition.nameOf(array) + " has several elements in the record at offset " + record.offset() + " of partition " + partition + ". Conditions and groups apply to whole records, so the result would include all elements." + " To aggregate by element, write each element as a separate record.")
+        return conflict.map(path -> HttpErrorException.badRequest("Cannot aggregate " + name + " with a condition or a group on " + Condition.nameOf(path) + ": " + Condition.nameOf(array) + " has several elements in the record at offset " + record.offset() + " of partition " + partition + ". Conditions and groups apply to whole records, so the result would include all elements."
+                + " To aggregate by element, write each element as a separate record.")
                 .named(ErrorName.AMBIGUOUS_ARRAY));
     }
 }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One result of one group. It tells the {@link PageSpace} whenever it grows. Used by one thread. */
 sealed interface Cell {
-    /** The most that a cell has without a value: {@code null} and a comma. */
+    /** The response size of a cell without a value: {@code null} and a comma. */
     int EMPTY_BYTES = 5;
 
-    /** The heap of a cell with one number. */
+    /** The heap size of a cell with one number. */
     int OBJECT_BYTES = 64;
 
-    /** The heap of an entry in a hash table, with its key. */
+    /** The heap size of an entry in a hash table, with its key. */
     int ENTRY_BYTES = 96;
 
     /** @param rounding for the numbers of a tally */
@@ -46,7 +46,8 @@ sealed interface Cell {
             // A sum can have the digits of both extremes, and some more for the count.
             case SUM, MIN, MAX -> 2L * field.total().digits() + 16;
             case TALLY -> 4 * field.chars();
-            // A control character is escaped in the value's JSON, in the string that holds it, and by a function.
+            // A control character is escaped in the value's JSON, in the string that holds it, and in the Lambda
+            // response.
             case LAST, DISTINCT -> 9 * field.chars() + 80;
         };
     }

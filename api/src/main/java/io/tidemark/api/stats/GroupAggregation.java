@@ -44,7 +44,10 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
     private final List<LostOffsets> tooLarge = new ArrayList<>();
     private Uncompared uncompared = Uncompared.NONE;
 
-    /** It ends the page, and is thrown afterwards. The log would take an exception of {@link #offer} for a bug. */
+    /**
+     * An error that ends the page, and is thrown afterwards. The log would treat an exception from {@link #offer} as a
+     * bug.
+     */
     private Optional<HttpErrorException> refusal = Optional.empty();
 
     private record Column(Kind kind, String name, StatsField field) {}
@@ -62,8 +65,8 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
     }
 
     /**
-     * @param conditions it tests them itself, in the same scan that finds its fields
-     * @param maxBytes ends the page, after at least one record
+     * @param conditions evaluated here, in the same scan that reads the aggregated fields
+     * @param maxBytes the response size at which the page ends, after at least one record
      */
     public GroupAggregation(
             StatsQuery query,
@@ -131,7 +134,7 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
             }
             maxGrowth += Cell.EMPTY_BYTES + Cell.maxGrowth(column.kind(), values.of(column.field()));
         }
-        if (!space.hasRoomFor(maxGrowth)) {
+        if (!space.hasCapacityFor(maxGrowth)) {
             return false;
         }
         Cell[] cells = groups.add(record.timestampMs(), names).cells;
@@ -161,9 +164,9 @@ public final class GroupAggregation implements Aggregation, AutoCloseable {
         return chars > FieldValue.MAX_CHARS;
     }
 
-    /** Reports a record that is in no group. Returns false if the page has no room for that. */
+    /** Reports a record that is in no group. Returns false if the page has no capacity for that. */
     private boolean skip(int partition, StoredRecord record, Example cause) {
-        if (!space.hasRoomFor(TOO_LARGE_BYTES)) {
+        if (!space.hasCapacityFor(TOO_LARGE_BYTES)) {
             return false;
         }
         space.addBytes(TOO_LARGE_BYTES);

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of one page, by time bucket and names. Used by one thread. */
+/** The groups of one page, by time bucket and group key. Used by one thread. */
 final class Groups {
-    /** The heap of a group and its place in the table, without names and cells. */
+    /** The heap size of a group and its hash table entry, without its key and cells. */
     private static final int GROUP_OBJECT_BYTES = 88;
 
     private static final int NAME_OBJECT_BYTES = 56;
@@ -25,7 +25,10 @@ final class Groups {
     private final MathContext rounding;
     private final PageSpace space;
 
-    /** By the start of a bucket, or null. Then by the list of names; a single name is faster without a list. */
+    /**
+     * Keyed by the start of the bucket, or null, and then by the group key. That key is a list, except for a single
+     * field, whose value is used directly because that is faster.
+     */
     private final Map<@Nullable Long, Map<@Nullable Object, Group>> byTime = new HashMap<>();
 
     /** The bucket of the last record, which is usually that of the next. */

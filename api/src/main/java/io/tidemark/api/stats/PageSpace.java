@@ -12,12 +12,15 @@ final class PageSpace implements AutoCloseable {
     /** The two escaped quotes of a string, and the comma after it. */
     static final int STRING_BYTES = 5;
 
-    /** This much heap is what the records of a page would have had. More needs spare {@link WorkMemory}. */
+    /**
+     * A page of plain records would use this much heap anyway. Anything above it is taken from spare
+     * {@link WorkMemory}.
+     */
     private static final int FREE_HEAP_BYTES = 2 << 20;
 
     private static final int HEAP_STEP_BYTES = 512 << 10;
 
-    /** A byte of the response is also in a string or a number of the groups, and in the buffer that collects it. */
+    /** Each byte of the response is also held in the groups' strings and numbers, and in the response buffer. */
     private static final int HEAP_PER_BYTE = 3;
 
     private final long maxBytes;
@@ -29,8 +32,8 @@ final class PageSpace implements AutoCloseable {
         this.maxBytes = maxBytes;
     }
 
-    /** Returns whether the response may grow by this many bytes. An empty page has room for anything. */
-    boolean hasRoomFor(long moreBytes) {
+    /** Returns whether the response may grow by this many bytes. An empty page accepts any size. */
+    boolean hasCapacityFor(long moreBytes) {
         if (bytes == 0) {
             return true;
         }

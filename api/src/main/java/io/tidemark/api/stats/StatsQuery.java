@@ -28,10 +28,10 @@ public record StatsQuery(
     private static final int MAX_FIELDS = 10;
     private static final int MAX_FIELD_CHARS = 200;
 
-    /** The scanner calls itself for each dot. */
+    /** Limits the stack depth, because the scanner recurses for each dot. */
     private static final int MAX_FIELD_DOTS = 20;
 
-    /** A double has no more. */
+    /** The number of significant digits in a double. */
     public static final int MAX_DIGITS = 17;
 
     /** What a row says about a field. */
@@ -63,7 +63,8 @@ public record StatsQuery(
     /** Checks for {@code results} before unknown fields, because an older CLI blames the API for an unknown field. */
     public static JsonFieldReader reader(JsonNode stats) {
         if (stats.isObject() && !stats.hasNonNull("results")) {
-            throw HttpErrorException.badRequest("stats: results is missing. Specify a list such as [{\"sum\":\"ms\"}], or [] for only" + " the counts. A client or CLI before 0.13.0 must be upgraded.");
+            throw HttpErrorException.badRequest("stats: results is missing. Specify a list such as [{\"sum\":\"ms\"}], or [] for only"
+                    + " the counts. A client or CLI before 0.13.0 must be upgraded.");
         }
         return JsonFieldReader.of("stats", stats, FIELDS);
     }
@@ -127,7 +128,10 @@ public record StatsQuery(
                 .toList();
     }
 
-    /** Stored page tokens are bound to this text, so that of a query without tallies and distinct names must not change. */
+    /**
+     * Stored page tokens include a hash of this id, so it must not change for a query without tallies or distinct
+     * values.
+     */
     String id(DecimalMark mark) {
         String id = "STATS " + buckets.map(TimeBuckets::id).orElse("") + mark
                 + List.of(

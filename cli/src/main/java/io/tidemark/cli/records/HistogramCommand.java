@@ -187,7 +187,7 @@ public final class HistogramCommand implements Runnable {
         HistogramSum ofSplits = new HistogramSum(HistogramSum.bucketsOf(page.fields()));
         SplitPages.Route route = (next, headers) -> fetch(api.withoutRetries(), next, headers);
         try (Progress progress = new Progress(err);
-                SplitPages splits = new SplitPages(api, route, /* addsUp= */ true, parallel.requests)) {
+                SplitPages splits = new SplitPages(api, route, /* isAggregation= */ true, parallel.requests)) {
             SplitProgress bytes = new SplitProgress(progress, err);
             long ofChain = 0;
             while (!page.isLast()) {
@@ -197,10 +197,10 @@ public final class HistogramCommand implements Runnable {
                         + splits.progress().map(bytes::describe).orElse(""));
                 splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
                 page = splits.next(Long.MAX_VALUE).orElseGet(() -> fetchInChain(api.patient(), request));
-                page.lastAnswers().forEach(ofSplits::add);
+                page.lastResponses().forEach(ofSplits::add);
             }
         }
-        return page.lastAnswers().isEmpty() ? page.fields() : ofSplits.sum();
+        return page.lastResponses().isEmpty() ? page.fields() : ofSplits.sum();
     }
 
     private Page fetchInChain(ApiClient api, ObjectNode request) {

@@ -154,7 +154,7 @@ final class ShuffledSplits {
                         && (scheduler.advance(limit - outcome.records.size()) || random.nextInt(9) == 0)) {
                     Page page = scheduler.takePage();
                     outcome.add(page.fields(), page.records());
-                    outcome.last.addAll(page.lastAnswers());
+                    outcome.last.addAll(page.lastResponses());
                     if (page.isLast() || outcome.records.size() == limit) {
                         return outcome;
                     }

@@ -2,7 +2,7 @@ package io.tidemark.client;
 
 import java.util.concurrent.Future;
 
-/** Begins to handle one record of a queue. The future tells how that has ended. */
+/** Starts handling one record of a queue. The returned future reports the outcome. */
 @FunctionalInterface
 public interface AsyncRecordHandler {
     Future<?> handle(TopicRecord record) throws Exception;

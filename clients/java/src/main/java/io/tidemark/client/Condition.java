@@ -29,7 +29,8 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
                     .toList();
             if (named.size() > 1) {
                 throw new IllegalArgumentException(
-                        "A condition covers one partition, but the write goes to another one." + " Omit the partition from the write.");
+                        "A condition covers one partition, but the write goes to another one."
+                                + " Omit the partition from the write.");
             }
             return named.stream().findFirst();
         }

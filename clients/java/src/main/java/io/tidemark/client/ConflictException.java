@@ -3,7 +3,7 @@ package io.tidemark.client;
 import io.tidemark.client.transport.Problem;
 import java.util.Map;
 
-/** Another record came first, so nothing is stored. Read again, and decide again. */
+/** Nothing was stored, because a conflicting record was written first. Read again before you retry. */
 public final class ConflictException extends WriteException {
     private static final long serialVersionUID = 1L;
 
@@ -16,12 +16,12 @@ public final class ConflictException extends WriteException {
         this.offset = cause.body().offset().orElse(0L);
     }
 
-    /** Returns the partition of that record. */
+    /** Returns the partition of the conflicting record. */
     public int partition() {
         return partition;
     }
 
-    /** Returns the offset of that record. */
+    /** Returns the offset of the conflicting record. */
     public long offset() {
         return offset;
     }

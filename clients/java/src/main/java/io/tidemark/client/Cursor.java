@@ -76,7 +76,8 @@ record Cursor(
     static String textOf(Optional<Supplier<Cursor>> cursor) {
         return cursor.orElseThrow(
                         () -> new TidemarkException(
-                                "This read has no cursor. Only follow, a read without an end, and" + " a newest-first read have one. The read of a split never does."))
+                                "This read has no cursor. Only follow, a read without an end, and"
+                                        + " a newest-first read have one. The read of a split never does."))
                 .get()
                 .text();
     }
@@ -184,7 +185,8 @@ record Cursor(
         Map<Integer, Long> ends = page.endOffsets();
         seen.forEach((partition, offset) -> {
             if (!ends.isEmpty() && offset >= ends.getOrDefault(partition, 0L)) {
-                throw new TidemarkException("The cursor is beyond the end of partition " + partition + ". The log was probably restored from a backup." + " Omit the cursor, and start again at a time before the backup.");
+                throw new TidemarkException("The cursor is beyond the end of partition " + partition + ". The log was probably restored from a backup."
+                        + " Omit the cursor, and start again at a time before the backup.");
             }
         });
         return this;

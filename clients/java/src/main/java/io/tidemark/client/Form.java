@@ -1,6 +1,8 @@
 package io.tidemark.client;
 
-/** Fixes the type of values. With {@link #AUTO}, what is written as the text "42" is read as the number 42. */
+/**
+ * The type in which values are written and read. With {@link #AUTO}, the stored bytes "42" are read as the number 42.
+ */
 public enum Form {
     AUTO,
     JSON,

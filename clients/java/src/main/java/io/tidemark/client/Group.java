@@ -7,7 +7,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** The records that have one time and the same names. Each method takes a field that the query has named for it. */
+/**
+ * The records with the same time bucket and group key. Each method takes a field that the query has requested for it.
+ */
 public interface Group {
     /** The exact count, sum and extremes of the numbers in one field. */
     record Numbers(long count, BigDecimal sum, BigDecimal min, BigDecimal max) {
@@ -17,7 +19,9 @@ public interface Group {
         }
     }
 
-    /** Returns the start of the time bucket. It is empty without {@link Query#by}, and for records without a timestamp. */
+    /**
+     * Returns the start of the time bucket. It is empty without {@link Query#by}, and for records without a timestamp.
+     */
     Optional<Instant> time();
 
     /** Returns empty for the records that lack the field, or have null in it. */

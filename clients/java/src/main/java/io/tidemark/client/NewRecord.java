@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A record to write. Immutable. Without a partition, its key chooses one, as with Kafka's Java client. */
+/** A record to write. Immutable. Without a partition, the key determines it, as in Kafka's Java client. */
 public final class NewRecord {
     /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
     private static final int FRAME_BYTES = 24;
@@ -51,8 +51,9 @@ public final class NewRecord {
     }
 
     /**
-     * Bytes and text stay as they are, null is a tombstone, and Jackson writes all else as JSON. A UUID becomes its text,
-     * and an {@link Optional} what it holds. A {@link TopicRecord} gives a copy with its key, headers and time.
+     * Bytes and strings are stored as they are, null is a tombstone, and Jackson writes everything else as JSON. A UUID
+     * becomes a string, and an {@link Optional} is unwrapped. A {@link TopicRecord} is copied with its key, headers and
+     * time.
      */
     public static NewRecord of(@Nullable Object value) {
         return switch (value) {

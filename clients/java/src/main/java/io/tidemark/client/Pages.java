@@ -40,7 +40,7 @@ final class Pages {
         this.readsOneSplit = query.isSplit();
         this.keepsTrying = follows && query.keepsTrying();
         this.maxWaitMs = follows ? query.maxWaitMs() : 0;
-        this.splits = new SplitPages(api, this::requestSplit, /* addsUp= */ false, query.maxParallel(1));
+        this.splits = new SplitPages(api, this::requestSplit, /* isAggregation= */ false, query.maxParallel(1));
     }
 
     /** Returns empty after {@link #close}, and after the interrupt of a follower. */

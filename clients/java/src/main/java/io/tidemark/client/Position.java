@@ -3,10 +3,10 @@ package io.tidemark.client;
 import java.util.Objects;
 
 /**
- * Where a record is stored. Two positions are equal if they name the same place.
+ * Where a record is stored. Two positions are equal if they refer to the same record.
  *
- * @param repeated whether an earlier request with your idempotency key had stored the record. That can be a try of this
- *     call whose reply was lost.
+ * @param repeated whether an earlier request with your idempotency key had stored the record. That can be an earlier
+ *     attempt of this call whose response was lost.
  */
 public record Position(int partition, long offset, boolean repeated) {
     @Override

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says which records to read, follow or add up. Immutable: each method returns a new query. */
+/** Selects the records to read, follow or aggregate. Immutable: each method returns a new query. */
 public final class Query {
     /** What decides the records, as the API takes it. */
     private ObjectNode selection = Json.object().put("isolation_level", "read_committed");
@@ -46,20 +46,21 @@ public final class Query {
         return new Query();
     }
 
-    /** Sets the first time that is included. Null is an open end. */
+    /** Sets the start of the range (inclusive). With null, the range has no lower bound. */
     public Query start(@Nullable Instant time) {
         return time == null ? withoutTime("from") : withTime("from", Times.forApi(time), /* moves= */ false);
     }
 
     /**
      * @param time such as "-1h", "now", "2026-05" or "2026-05-20" (both in UTC), or "2026-05-20 16:00+02:00". With
-     *     "latest", {@code follow} returns only the records that are appended after its call. Null is an open end.
+     *     "latest", {@code follow} returns only the records that are appended after its call. With null, the range has
+     *     no lower bound.
      */
     public Query start(@Nullable String time) {
         return "latest".equals(time) ? with(copy -> copy.startsAtLatest = true) : withTime("from", time);
     }
 
-    /** Sets the first time that is left out. Null is an open end. */
+    /** Sets the end of the range (exclusive). With null, the range has no upper bound. */
     public Query end(@Nullable Instant time) {
         return time == null ? withoutTime("to") : withTime("to", Times.forApi(time), /* moves= */ false);
     }
@@ -117,13 +118,14 @@ public final class Query {
         return only("regex", given(pattern, "regex"));
     }
 
-    /** Leaves out the records in which {@link #search} would find one of these texts, or one of an earlier call. */
+    /** Omits the records in which {@link #search} would find one of these strings, or one of an earlier call. */
     public Query exclude(String... texts) {
         return withAll("exclude", texts);
     }
 
     /**
-     * Says how values that are not JSON have fields, in place of the formats "lambda", "logfmt" and "access".
+     * Sets how values that are not JSON are parsed into fields, instead of the default formats "lambda", "logfmt" and
+     * "access".
      *
      * @param formats such names, "json", "none", or patterns such as {@code "<_> job <name> took <ms> ms"}
      */
@@ -164,7 +166,7 @@ public final class Query {
                         : new String(stored, StandardCharsets.UTF_8));
     }
 
-    /** Selects only the bytes that {@code write} stores for this key. {@code key} also finds other spellings. */
+    /** Selects only the bytes that {@code write} stores for this key. {@code key} also matches other encodings. */
     public Query exactKey(Object key) {
         return only("exact_key", Base64.getEncoder().encodeToString(stored(given(key, "exactKey"))));
     }
@@ -174,7 +176,10 @@ public final class Query {
                 .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
     }
 
-    /** @param conditions as the command {@code read --where} takes them, such as "city=Oslo and sum>100". Those of earlier calls hold too. */
+    /**
+     * @param conditions in the syntax of the CLI's {@code read --where}, such as "city=Oslo and sum>100". The
+     *     conditions of earlier calls also apply.
+     */
     public Query where(String conditions) {
         if (given(conditions, "where").isBlank()) {
             throw new IllegalArgumentException("where has no condition. To read without it, omit it.");
@@ -202,7 +207,7 @@ public final class Query {
         }
     }
 
-    /** @param mark how conditions and sums read texts: "point" for 1,200.5, or "comma" for 1.200,5 */
+    /** @param mark the decimal separator of numbers in strings: "point" for 1,200.5, or "comma" for 1.200,5 */
     public Query decimalMark(String mark) {
         return with(copy -> copy.selection.put("decimal_mark", mark));
     }
@@ -211,7 +216,10 @@ public final class Query {
         return only("partition", partition);
     }
 
-    /** Only for {@code read}. With the {@link #cursor} of such a read, it goes on with the older records. */
+    /**
+     * Only for {@code read}. With the {@link #cursor} of such a read, it continues with the older records. Each
+     * partition is read backward in write order, and is not sorted by timestamp.
+     */
     public Query newestFirst() {
         return with(copy -> copy.selection.put("order", "newest"));
     }
@@ -229,34 +237,35 @@ public final class Query {
                 copy -> copy.selection.put("isolation_level", onlyCommitted ? "read_committed" : "read_uncommitted"));
     }
 
-    /** Takes the offsets that retention has deleted before the read reached them. Without it, they end the read. */
+    /** Receives the offsets that retention deleted before the read reached them. Without it, the read throws. */
     public Query onLost(Consumer<RecordsLostException> listener) {
         return with(copy -> copy.onLost = listener);
     }
 
-    /** Goes on after the record or the read that gave the cursor. Select what the first call did, or nothing. */
+    /** Resumes after the record or the read with this cursor. Use the same selection as in the first call, or none. */
     public Query cursor(@Nullable String saved) {
         return with(copy -> copy.cursor = Optional.ofNullable(saved).filter(text -> !text.isEmpty()));
     }
 
-    /** Reads one text of {@link Topic#splits}. It has its own selection, and goes with no cursor. */
+    /** Reads one of the splits from {@link Topic#splits}. It cannot be combined with a selection or a cursor. */
     public Query split(String text) {
         return with(copy -> copy.split = Optional.of(given(text, "split")));
     }
 
-    /** Lets each request of {@code follow} wait for records. That is free on a server, but not on Lambda. */
+    /** Enables long polling for {@code follow}, which is free on a server, but billed on Lambda. */
     public Query maxWait(Duration time) {
         return with(copy -> copy.maxWait = time);
     }
 
-    /** Lets {@code follow} only log warnings in an outage of any length. */
+    /** Makes {@code follow} keep retrying during an outage of any length, and only log warnings. */
     public Query keepTrying() {
         return with(copy -> copy.keepsTrying = true);
     }
 
     /**
-     * Reads a large range with up to this many requests at once, and never with more than the API allows. The records and
-     * the cursors are those of a read without it. Only a search can mix partitions that are not sorted by time in another way.
+     * Reads a large range with up to this many requests at once, and never with more than the API allows. The records
+     * and the cursors are those of a read without it. The exception is a search in partitions that are not sorted by
+     * time, which can interleave them differently.
      */
     public Query parallel(int maxRequests) {
         if (maxRequests < 1) {
@@ -316,7 +325,7 @@ public final class Query {
     }
 
     /**
-     * Allows {@code stats} this many groups, in place of 100,000, and ten times as many different values for percentiles
+     * Allows {@code stats} this many groups, instead of 100,000, and ten times as many different values for percentiles
      * and distinct counts. With more, it fails.
      */
     public Query maxGroups(int groups) {
@@ -353,7 +362,8 @@ public final class Query {
         }
         if (cursor.isPresent() && selection.has("to") && !selection.has("order")) {
             throw new IllegalArgumentException(
-                    "A read with a cursor cannot have an end, unless it is newest first." + " To page through a range, read it newest first.");
+                    "A read with a cursor cannot have an end, unless it is newest first."
+                            + " To page through a range, read it newest first.");
         }
     }
 

@@ -60,13 +60,13 @@ public final class Queue {
         return this;
     }
 
-    /** Lets an idle worker wait in its request. That is free on a server, but not on Lambda. */
+    /** Enables long polling, which is free on a server, but billed on Lambda. */
     public Queue maxWait(Duration time) {
         maxWait = time;
         return this;
     }
 
-    /** A handler that takes longer is interrupted and loses its lock, and the worker goes on without it. */
+    /** A handler that takes longer is interrupted and loses its lock, and the worker continues without it. */
     public Queue handlerTimeout(Duration time) {
         if (time.toMillis() <= 0) {
             throw new IllegalArgumentException("The timeout must be greater than 0. For no limit, omit it.");
@@ -76,20 +76,21 @@ public final class Queue {
     }
 
     /**
-     * Calls the handler for each record, until {@link #stop}, an interrupt, Ctrl-C or SIGTERM. Creates the queue if it is
-     * missing.
+     * Calls the handler for each record, until {@link #stop}, an interrupt, Ctrl-C or SIGTERM. Creates the queue if it
+     * is missing.
      *
-     * <p>A handler that returns accepts its record. An exception releases it for another try, and a {@link RejectException}
-     * gives it up.
+     * <p>A handler that returns accepts its record. An exception releases it for another delivery, and a
+     * {@link RejectException} rejects it.
      *
-     * <p><b>Nothing waits for a future that the handler starts</b>, so its failure would be lost. Wait in the handler, as
-     * in {@code record -> sendAsync(record).join()}, or call {@link #workAsync}.
+     * <p><b>Nothing waits for a future that the handler starts</b>, so its failure would be lost. Wait in the handler,
+     * as in {@code record -> sendAsync(record).join()}, or call {@link #workAsync}.
      */
     public void work(RecordHandler handler) {
         Worker own = new Worker(this, Objects.requireNonNull(handler), concurrency, lockTime, maxWait, handlerTimeout);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
             throw new TidemarkException(
-                    "work is already running on this queue object." + " Increase the concurrency, or create another queue object.");
+                    "work is already running on this queue object."
+                            + " Increase the concurrency, or create another queue object.");
         }
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Thread onExit = new Thread(() -> stopAndAwait(ended), "tidemark-stop");
@@ -140,7 +141,7 @@ public final class Queue {
         }
     }
 
-    /** Lets {@link #work} return when its running handlers have ended, and are acknowledged. Does not wait. */
+    /** Makes {@link #work} return once the running handlers have finished and are acknowledged. Does not block. */
     public void stop() {
         isStopped = true;
         worker.get().ifPresent(Worker::wakeUp);

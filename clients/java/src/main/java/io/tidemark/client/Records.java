@@ -39,23 +39,24 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
     }
 
     /**
-     * Returns a text with which {@code read} or {@code follow} goes on after the last record of the latest loop. It also
-     * moves while no record matches. A parallel stream, {@code takeWhile} and {@code sorted} take records that they may not
-     * pass on; with them, use {@link TopicRecord#cursor}. If this read is newest first, only another such read takes it.
+     * Returns a string with which {@code read} or {@code follow} resumes after the last record of the latest loop. It
+     * also advances while no record matches. A parallel stream, {@code takeWhile} and {@code sorted} take records that
+     * they may not pass on; with them, use {@link TopicRecord#cursor}. The cursor of a newest-first read is only valid
+     * for another newest-first read.
      */
     public String cursor() {
         return Cursor.textOf(latest.resumable());
     }
 
     /**
-     * Returns for each partition how many offsets the latest loop leaves out, because a transaction is open. It has only
-     * those whose records may have times in the range, and is empty until the loop has begun.
+     * Returns for each partition how many offsets the latest loop omits because a transaction is open. It includes only
+     * partitions whose omitted records may be in the time range, and is empty until the loop has begun.
      */
     public Map<Integer, Long> heldBack() {
         return latest.heldBack();
     }
 
-    /** Returns how many records the latest loop has left out so far, because it could not parse or compare them. */
+    /** Returns how many records the latest loop has skipped so far, because it could not parse or compare them. */
     public long uncompared() {
         return latest.uncompared();
     }

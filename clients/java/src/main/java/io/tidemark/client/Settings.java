@@ -19,7 +19,7 @@ final class Settings {
     private Settings() {}
 
     /**
-     * Throws if the topic keeps less than is asked for, and warns of other differences.
+     * Throws if the topic retains less data than requested, and warns of other differences.
      *
      * @param partitions -1 leaves the number open, as in the API
      */
@@ -41,7 +41,7 @@ final class Settings {
             }
             asked.forEach((name, given) -> {
                 String actual = found.getOrDefault(name, "unset");
-                if (!meaning(actual).equals(meaning(given))) {
+                if (!normalized(actual).equals(normalized(given))) {
                     differences.add(name + " is " + actual + ", not " + given);
                 }
             });
@@ -51,7 +51,7 @@ final class Settings {
             }
             differences.add("its settings cannot be compared (" + e.reason() + ")");
         }
-        String less = keepingLess(found, asked)
+        String less = configsThatRetainLess(found, asked)
                 .map(name -> name + " is " + found.get(name))
                 .collect(Collectors.joining("; "));
         if (!less.isEmpty()) {
@@ -63,8 +63,11 @@ final class Settings {
         }
     }
 
-    /** Returns the configs that remove records which the caller wants to keep. Whoever names a time wants no other limit. */
-    private static Stream<String> keepingLess(Map<String, String> found, Map<String, String> asked) {
+    /**
+     * Returns the configs that would delete records that the caller wants to keep. A caller who requests a retention
+     * time is assumed to want no other limit.
+     */
+    private static Stream<String> configsThatRetainLess(Map<String, String> found, Map<String, String> asked) {
         String policy = found.getOrDefault(POLICY, "");
         String wanted = asked.getOrDefault(POLICY, "delete");
         Map<String, String> limits = wanted.contains("delete") ? asked : Map.of(TIME, "-1");
@@ -78,13 +81,13 @@ final class Settings {
     }
 
     private static double limit(@Nullable String value) {
-        return value != null && meaning(value) instanceof Double number && number >= 0
+        return value != null && normalized(value) instanceof Double number && number >= 0
                 ? number
                 : Double.POSITIVE_INFINITY;
     }
 
-    /** The server gives numbers, flags and lists in its own spelling. */
-    private static Object meaning(String value) {
+    /** Normalizes a value, because the server can format numbers, booleans and lists differently than the caller. */
+    private static Object normalized(String value) {
         String text = value.strip().replaceAll("\\s*,\\s*", ",");
         try {
             return text.matches("(?i)true|false") ? Boolean.valueOf(text) : Double.valueOf(text);

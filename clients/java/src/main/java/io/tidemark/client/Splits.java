@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The texts for {@link Query#split}: by partition, and in each partition in the order of the read. A text is the same in
- * the clients of all languages. Immutable.
+ * The strings for {@link Query#split}, sorted by partition, and within a partition in the order of the read. They are
+ * the same in the clients of all languages. Immutable.
  */
 public final class Splits extends AbstractList<String> {
     private static final long SMALLEST_BYTES = 8 << 20;
@@ -117,7 +117,7 @@ public final class Splits extends AbstractList<String> {
         return new Cursor(topic, query, token, Map.of(), token.isEmpty(), Optional.empty());
     }
 
-    /** Read at most so many splits at once, in all processes together. More can make writes fail. */
+    /** Read at most this many splits at once, in all processes together. More can make writes fail. */
     public int maxParallel() {
         return maxParallel;
     }

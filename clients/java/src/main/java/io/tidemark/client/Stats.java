@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The answer of {@link Topic#stats}.
+ * The result of {@link Topic#stats}.
  *
- * @param groups by time, and then by their names. A query with neither has one group, also for no records.
- * @param uncompared how many records have a value that could not be added or compared
+ * @param groups sorted by time and group key. A query without {@code by} and {@code groupBy} always has exactly one
+ *     group.
+ * @param uncompared how many records have a value that could not be aggregated or compared
  * @param heldBack for each partition, how many offsets are left out because a transaction is open
  */
 public record Stats(List<Group> groups, long uncompared, Map<Integer, Long> heldBack) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 /**
- * A connection to a server or an API Gateway. Thread-safe. Make one, and keep it.
+ * A connection to a server or an API Gateway. Thread-safe. Create one, and reuse it.
  *
  * <p>A call that fails throws a {@link TidemarkException}.
  */
@@ -78,7 +78,7 @@ public final class Tidemark implements AutoCloseable {
         return new EventFunction(Objects.requireNonNull(handler), form, true);
     }
 
-    /** Returns a topic, without a request. */
+    /** Returns a topic, without sending a request. */
     public Topic topic(String name) {
         return new Topic(api, name);
     }
@@ -101,14 +101,17 @@ public final class Tidemark implements AutoCloseable {
         return path;
     }
 
-    /** Sends what its producers still have, and closes the connections. Close producers first: only that throws their errors. */
+    /**
+     * Flushes the producers, and closes the connections. Close the producers first, because only that throws their
+     * errors.
+     */
     @Override
     public void close() {
         Producer.flushAll(api::equals);
         transport.close();
     }
 
-    /** Each setting counts more than the variables of the environment. Suppliers are asked for each request. */
+    /** Each setting overrides the environment variables. Suppliers are called for each request. */
     public static final class Builder {
         private final Map<String, String> environment = System.getenv();
         private Optional<String> url = Optional.empty();
@@ -157,7 +160,7 @@ public final class Tidemark implements AutoCloseable {
             return this;
         }
 
-        /** Ends a request with all its retries after this time; 60 seconds by default. */
+        /** Sets the timeout for a request, including all its retries; 60 seconds by default. */
         public Builder timeout(Duration value) {
             timeout = value;
             return this;
@@ -180,14 +183,16 @@ public final class Tidemark implements AutoCloseable {
             Optional<String> region = Endpoints.gatewayRegion(base);
             if (user.isPresent() && (signer.isPresent() || region.isPresent())) {
                 throw new TidemarkException(
-                        "API Gateway does not support a user and a password." + " Omit the user, or use the URL of a server.");
+                        "API Gateway does not support a user and a password."
+                                + " Omit the user, or use the URL of a server.");
             }
             Optional<Supplier<String>> bearer =
                     token.or(() -> variable("TIDEMARK_TOKEN").map(text -> () -> text));
             if (signer.isPresent() || (region.isPresent() && bearer.isEmpty())) {
                 return new Login(
                         signer.orElse(AwsSignature::in).apply(region),
-                        "Your AWS identity needs the IAM permission execute-api:Invoke for this" + " call, and credentials that have not expired.");
+                        "Your AWS identity needs the IAM permission execute-api:Invoke for this"
+                                + " call, and credentials that have not expired.");
             }
             Optional<String> userName = user;
             if (user.isEmpty() && token.isEmpty() && region.isEmpty()) {
@@ -199,7 +204,9 @@ public final class Tidemark implements AutoCloseable {
                             "The token has expired, is not valid, or lacks the scope for this call.")))
                     .orElse(new Login(
                             Credentials.NONE,
-                            "Authentication is required. Set TIDEMARK_USER and TIDEMARK_PASSWORD," + " or TIDEMARK_TOKEN. For an API Gateway with a custom domain, call" + " sign() on the builder."));
+                            "Authentication is required. Set TIDEMARK_USER and TIDEMARK_PASSWORD,"
+                                    + " or TIDEMARK_TOKEN. For an API Gateway with a custom domain, call"
+                                    + " sign() on the builder."));
         }
 
         private Login withPassword(URI base, String name) {

@@ -37,7 +37,7 @@ public class TidemarkException extends RuntimeException {
         this.mayHaveApplied = mayHaveApplied;
     }
 
-    /** Returns the HTTP status; 0 if there was no answer. */
+    /** Returns the HTTP status; 0 if there was no response. */
     public int status() {
         return status;
     }

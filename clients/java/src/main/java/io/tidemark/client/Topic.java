@@ -57,7 +57,7 @@ public final class Topic {
         return name;
     }
 
-    /** Fixes the type of all values that are written and read. */
+    /** Sets the type of all values that are written and read. */
     public Topic withForm(Form form) {
         return with(new Encoding(form, encoding.subject(), encoding.keySubject()));
     }
@@ -91,12 +91,15 @@ public final class Topic {
         return with(new Requests(true, Optional.of(key), requests.batchBytes()));
     }
 
-    /** Sends no key. That is cheaper, but leaves the outcome unknown if a reply is lost. */
+    /** Sends no key. That is cheaper, but leaves the outcome unknown if a response is lost. */
     public Topic withoutIdempotencyKey() {
         return with(new Requests(false, Optional.empty(), requests.batchBytes()));
     }
 
-    /** Fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB. */
+    /**
+     * Sets the size of the requests. Set it if you use your own idempotency key and the topic's size limit is below 1
+     * MiB.
+     */
     public Topic withBatchBytes(int bytes) {
         if (bytes < 1 || bytes > Writer.BATCH_BYTES) {
             throw new IllegalArgumentException("The bytes of a batch must be 1 to " + Writer.BATCH_BYTES + ".");
@@ -115,7 +118,8 @@ public final class Topic {
     }
 
     /**
-     * The write throws a {@link ConflictException} if its key has a later record; without a key, if its partition has one.
+     * The write throws a {@link ConflictException} if there is a later record with its key. For a write without a key,
+     * any later record in its partition is a conflict.
      *
      * @param lastOffset -1 if you have seen no record
      */
@@ -123,12 +127,15 @@ public final class Topic {
         return with(new LastSeen(lastOffset));
     }
 
-    /** Creates the topic, unless it exists. Then it throws if that keeps less than is asked for, and warns of other differences. */
+    /**
+     * Creates the topic, unless it exists. If an existing topic retains less data than requested, this throws. Other
+     * differences cause a warning.
+     */
     public void create(int partitions) {
         create(partitions, Map.of());
     }
 
-    /** @param retention a time such as "30d", or "forever" */
+    /** @param retention a duration such as "30d", or "forever" */
     public void create(int partitions, String retention) {
         long ms = Times.retentionMs(retention)
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -190,7 +197,8 @@ public final class Topic {
     public Producer producer(Duration linger) {
         if (requests.ownKey().isPresent()) {
             throw new IllegalStateException(
-                    "A producer does not accept an idempotency key, because its requests differ" + " from run to run.");
+                    "A producer does not accept an idempotency key, because its requests differ"
+                            + " from run to run.");
         }
         if (basis.isPresent()) {
             throw new IllegalStateException("A producer does not accept a condition. Call write or writeAll.");
@@ -213,13 +221,13 @@ public final class Topic {
         return new Records(() -> newReader(start, query, false));
     }
 
-    /** Cuts what {@link #read} would give now into parts. Each is a text for {@link Query#split}, in any thread or process. */
+    /** Divides a read into splits. Each is a string for {@link Query#split}, which any thread or process can use. */
     public Splits splits(Query query) {
         query.requireWhole("splits");
         return Splits.find(new Pages(api, path, query, /* follows= */ false), firstCursor(query, false));
     }
 
-    /** Adds up the records of the query in groups. A large range runs in as many splits at once as the API allows. */
+    /** Aggregates the records of the query. A large range is read with as many parallel requests as the API allows. */
     public Stats stats(Query query) {
         query.requireWhole("stats");
         if (query.has("fields")) {
@@ -247,7 +255,10 @@ public final class Topic {
         return new Stats(List.copyOf(result.groups()), result.uncompared().count(), result.heldBack());
     }
 
-    /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
+    /**
+     * Works like {@link #read}, and then waits for new records until the thread is interrupted, or the records are
+     * closed.
+     */
     public Records follow(Query query) {
         Cursor start = newReader(firstCursor(query, true), query, true).fixedStart();
         return new Records(() -> newReader(start, query, true));
@@ -288,7 +299,7 @@ public final class Topic {
         return offsets;
     }
 
-    /** @param time a text as for {@link Query#start(String)} */
+    /** @param time a string as for {@link Query#start(String)} */
     public Map<Integer, OptionalLong> offsetsAt(String time) {
         return offsetsAt(Times.parse(time));
     }
@@ -308,7 +319,7 @@ public final class Topic {
         }
     }
 
-    /** Returns the queue of a group on this topic, without a request. */
+    /** Returns the queue of a group on this topic, without sending a request. */
     public Queue queue(String group) {
         return new Queue(api, name, group, encoding.form(), Optional.empty());
     }

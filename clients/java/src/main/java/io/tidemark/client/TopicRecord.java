@@ -38,7 +38,10 @@ public final class TopicRecord {
         this.cursor = cursor;
     }
 
-    /** Returns the record that a read would give after a write of this value or {@link NewRecord}, for the test of a handler. */
+    /**
+     * Returns the record that a read would return after a write of this value or {@link NewRecord}. Use it to test a
+     * handler.
+     */
     public static TopicRecord of(@Nullable Object value) {
         return of(value, 0, 0);
     }
@@ -49,7 +52,7 @@ public final class TopicRecord {
                 "test", ReadRecord.of(NewRecord.of(value).asRead(offset, deliveryCount)), Form.AUTO, Optional.empty());
     }
 
-    /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
+    /** Returns a subscription's event, to test a function with. The offset of a plain value is its index. */
     public static Map<String, Object> event(@Nullable Object... records) {
         return EventFunction.eventOf(IntStream.range(0, records.length)
                 .mapToObj(i -> records[i] instanceof TopicRecord record ? record : of(records[i], i, 0))
@@ -72,7 +75,10 @@ public final class TopicRecord {
         return Instant.ofEpochMilli(fields.timestampMs());
     }
 
-    /** Returns a null node for a tombstone. Else the decoded form if it has a schema, the text that a client wrote, or its JSON, text or bytes. */
+    /**
+     * Returns the value, or a null node for a tombstone. A value with a schema is decoded, and a string that a client
+     * wrote stays a string. Any other value is parsed JSON if possible, or else a string, or else bytes.
+     */
     public JsonNode value() {
         JsonNode known = value;
         if (known == null) {
@@ -143,7 +149,10 @@ public final class TopicRecord {
         return fields.value().stored();
     }
 
-    /** Returns a null node without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
+    /**
+     * Returns the key, or a null node. A key with a schema is decoded. Any other key is a string if possible, or else
+     * bytes.
+     */
     public JsonNode key() {
         JsonNode known = key;
         if (known == null) {
@@ -182,7 +191,8 @@ public final class TopicRecord {
     /** Returns what {@link Query#fields} has named, without missing fields. Those of a log line are strings. */
     public Map<String, JsonNode> fields() {
         if (fields.fields().isMissingNode()) {
-            throw new TidemarkException(place() + " was read without fields. Request them with Query.fields." + " A record also has no fields if they would make it too large for a response.");
+            throw new TidemarkException(place() + " was read without fields. Request them with Query.fields."
+                    + " A record also has no fields if they would make it too large for a response.");
         }
         Map<String, JsonNode> found = new LinkedHashMap<>();
         // Python's NaN is no JSON, and stays a string.
@@ -198,7 +208,7 @@ public final class TopicRecord {
         return count.isNumber() ? OptionalInt.of(count.asInt()) : OptionalInt.empty();
     }
 
-    /** Returns the mark of the replay that has sent the record. A later replay has a higher one. */
+    /** Returns the marker of the replay that delivered the record. A later replay has a higher marker. */
     public OptionalLong replay() {
         return storedHeaders()
                 .filter(header -> header.getKey().equals("tidemark-replay"))
@@ -209,7 +219,7 @@ public final class TopicRecord {
                 .max();
     }
 
-    /** Returns a text with which {@code read} or {@code follow} goes on after this record. */
+    /** Returns a string with which {@code read} or {@code follow} resumes after this record. */
     public String cursor() {
         return Cursor.textOf(cursor);
     }

@@ -19,7 +19,9 @@ final class Warnings {
     static void ofUnsetWait(String group) {
         once(
                 List.of(group),
-                "The group " + group + " has no retry backoff, so a short outage can use up all deliveries of a record." + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0." + " Without share.isolation.level=read_committed, it also receives aborted records.");
+                "The group " + group + " has no retry backoff, so a short outage can use up all deliveries of a record."
+                        + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0."
+                        + " Without share.isolation.level=read_committed, it also receives aborted records.");
     }
 
     static void ifUncompared(Cursor start, UncomparedSum uncompared) {

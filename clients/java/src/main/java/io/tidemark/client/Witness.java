@@ -109,10 +109,12 @@ final class Witness implements Condition.Basis {
                     target.keys().size() == 1
                             && key.filter(own -> own.equals(base64) || text.equals("base64:" + own))
                                     .isPresent(),
-                    "selects one key, so each record of the write must have that key, and the key" + " cannot have a schema");
+                    "selects one key, so each record of the write must have that key, and the key"
+                            + " cannot have a schema");
             require(
                     target.keys().containsAll(keys),
-                    "has found the key in a different encoding, such as with quotes or a schema." + " A condition would miss those records");
+                    "has found the key in a different encoding, such as with quotes or a schema."
+                            + " A condition would miss those records");
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class WriteException extends TidemarkException permits ConflictExc
         return this;
     }
 
-    /** Returns the key with which to repeat the whole call; empty if it sent no key, or several of the client's own. */
+    /** Returns the key with which to repeat the whole call; empty if it sent no key, or several generated keys. */
     public Optional<String> idempotencyKey() {
         return Optional.of(idempotencyKey).filter(key -> !key.isEmpty());
     }

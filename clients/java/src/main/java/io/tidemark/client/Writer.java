@@ -31,9 +31,11 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     /** At most what a batch needs beside its records. */
     private static final int BATCH_FRAME_BYTES = 64;
 
-    private static final String OTHER_VERSION = "An earlier call with this idempotency key stored different bytes." + " They may be this record, encoded with an earlier version of its schema.";
+    private static final String OTHER_VERSION = "An earlier call with this idempotency key stored different bytes."
+            + " They may be this record, encoded with an earlier version of its schema.";
     private static final String OTHER_RECORD =
-            "A record was not stored, because an earlier call with this idempotency key stored a" + " different record in its place.";
+            "A record was not stored, because an earlier call with this idempotency key stored a"
+                    + " different record in its place.";
     private static final String SAME_EVENT =
             " If it is the same event again, it is stored already. Only a new event needs a new key.";
     private static final String OTHER_NUMBER =

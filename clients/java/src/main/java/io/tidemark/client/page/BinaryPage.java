@@ -37,16 +37,19 @@ public final class BinaryPage {
     }
 
     /**
-     * Returns the page as its JSON would give it. Only JSON has decoded records, and the largest ones.
-     * So the result is empty if a record may have a schema or is too large, and if the answer is something else.
+     * Returns the same page as the JSON form would. Only the JSON form has decoded records and the largest records. So
+     * the result is empty if a record may have a schema or is too large, and also if the response is not a binary page.
      */
-    public static Optional<Page> parse(byte[] answer) {
-        return new BinaryPage(ByteBuffer.wrap(answer), /* isShared= */ false).page(/* needsDecoded= */ true);
+    public static Optional<Page> parse(byte[] response) {
+        return new BinaryPage(ByteBuffer.wrap(response), /* isShared= */ false).page(/* needsDecoded= */ true);
     }
 
-    /** Works like {@link #parse}, but the records share the bytes of the answer, and may be allowed to have schemas. */
-    public static Optional<Page> parseShared(byte[] answer, boolean needsDecoded) {
-        return new BinaryPage(ByteBuffer.wrap(answer), /* isShared= */ true).page(needsDecoded);
+    /**
+     * Works like {@link #parse}, but the records share the response's bytes. Records with a schema are accepted unless
+     * {@code needsDecoded} is set.
+     */
+    public static Optional<Page> parseShared(byte[] response, boolean needsDecoded) {
+        return new BinaryPage(ByteBuffer.wrap(response), /* isShared= */ true).page(needsDecoded);
     }
 
     private Optional<Page> page(boolean needsDecoded) {

@@ -22,47 +22,51 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * An answer to a read, or the next part of the answer that is merged from splits. It can be empty before the end.
+ * A response to a read, or the next part of a result that is merged from splits. It can be empty before the end.
  *
  * @param fields all fields but the records. Until splits end, {@code next_page_token} is the token where they began.
- * @param length of the answer in bytes
- * @param passed only from splits: for some partitions, the offset up to which the read has come, inclusive
- * @param lastAnswers only from splits: the last answer of each that has ended, and the last plan. A histogram is their sum.
+ * @param length the size of the response in bytes
+ * @param passed only from splits: for some partitions, the offset that the read has reached, inclusive
+ * @param lastResponses only from splits: the last response of each finished split, and the last plan. A histogram is
+ *     their sum.
  */
 public record Page(
         ReadProgress fields,
         List<ReadRecord> records,
         long length,
         Map<Integer, Long> passed,
-        List<ReadProgress> lastAnswers) {
+        List<ReadProgress> lastResponses) {
     /** Keeps all digits of a number. */
     public static final ObjectMapper JSON = new ObjectMapper()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    /** What the API counts for a record beyond its JSON. Its objects need about as much. */
+    /**
+     * The overhead that the API counts for each record in addition to its JSON. The record's objects need about as much
+     * heap.
+     */
     private static final int RECORD_BYTES = 160;
 
     public Page(ReadProgress fields, List<ReadRecord> records, long length) {
         this(fields, records, length, Map.of(), List.of());
     }
 
-    /** Returns empty if the answer is something else. */
-    public static Optional<Page> parse(byte[] answer) {
-        return parse(answer, _ -> {});
+    /** Returns empty if the response is not a page. */
+    public static Optional<Page> parse(byte[] response) {
+        return parse(response, _ -> {});
     }
 
     /** @param rows gets the rows of a page of stats, which the page itself does not keep */
-    public static Optional<Page> parse(byte[] answer, Consumer<JsonNode> rows) {
+    public static Optional<Page> parse(byte[] response, Consumer<JsonNode> rows) {
         ObjectNode fields = JSON.createObjectNode();
         List<ReadRecord> records = new ArrayList<>();
-        try (JsonParser json = JSON.createParser(answer)) {
+        try (JsonParser json = JSON.createParser(response)) {
             json.nextToken();
             for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
                 JsonToken token = json.nextToken();
                 if (token == JsonToken.START_ARRAY && name.equals("data")) {
                     while (json.nextToken() == JsonToken.START_OBJECT) {
-                        records.add(ReadRecord.read(json, answer));
+                        records.add(ReadRecord.read(json, response));
                     }
                 } else {
                     fields.set(name, json.readValueAsTree());
@@ -78,7 +82,7 @@ public record Page(
             case "KafkaRecordList" -> WireJson.read(fields, RecordList.class);
             default -> Optional.empty();
         };
-        return progress.map(read -> new Page(read, records, answer.length));
+        return progress.map(read -> new Page(read, records, response.length));
     }
 
     public Optional<String> token() {
@@ -105,7 +109,7 @@ public record Page(
         return fields.caughtUp();
     }
 
-    /** Returns whether the range has ended. A read that follows goes on with the token of this page. */
+    /** Returns whether the range has ended. A read that follows continues with the token of this page. */
     public boolean isLast() {
         return nextToken().isEmpty() || isCaughtUp();
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key or a value, in the form in which it has arrived: as a text, as bytes, or not at all.
+ * A key or a value, in the form in which it has arrived: as a string, as bytes, or not at all.
  *
  * @param binary can be a part of a whole page
  * @param decoded present if it has a schema
@@ -18,7 +18,8 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
     public static final Payload NONE = new Payload(null, null, Optional.empty());
 
     /**
-     * What the API has made of a key or value with a schema. These are its texts, because a tree would change the numbers.
+     * A key or value that the API has decoded with its schema. It is kept as strings, because a JSON tree would change
+     * numbers.
      *
      * @param json the whole object of the API
      * @param data the JSON in it; empty if it has an error instead
@@ -60,7 +61,7 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
         return isNull() ? Optional.empty() : Optional.of(bytes());
     }
 
-    /** Returns empty unless the bytes are UTF-8. Null gives an empty text. */
+    /** Returns empty unless the bytes are UTF-8. For null, it returns an empty string. */
     public Optional<String> text() {
         if (binary == null) {
             return Optional.of(string == null ? "" : string);
@@ -81,7 +82,7 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
         return Base64.getEncoder().encodeToString(bytes());
     }
 
-    /** Returns the text for people: the decoded JSON if there is any. */
+    /** Returns the text to display: the decoded JSON if there is any. */
     public String shown() {
         return decoded.flatMap(Decoded::data).or(this::text).orElseGet(() -> "base64:" + base64());
     }

@@ -16,9 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A record in an answer of the API. A tree for each record would take most of the time of a read.
+ * A record in a response of the API. It is parsed directly, because a JSON tree for each record would dominate a read's
+ * time.
  *
- * @param headerData their JSON array or their binary form. As a tree, headers would need ten times the memory.
+ * @param headerData the headers as a JSON array or in binary form. As a tree, headers would need ten times the memory.
  * @param others the fields that most records lack, such as {@code aborted}
  */
 public record ReadRecord(
@@ -44,7 +45,7 @@ public record ReadRecord(
         }
     }
 
-    /** Reads the object at whose start the parser stands. */
+    /** Reads the object that starts at the parser's current token. */
     static ReadRecord read(JsonParser json, byte[] source) throws IOException {
         int partition = 0;
         long offset = 0;

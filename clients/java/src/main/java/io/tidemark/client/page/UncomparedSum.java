@@ -28,7 +28,7 @@ public record UncomparedSum(long count, UncomparedData.Example example) {
         return new UncomparedSum(count + later.count, keepsExample ? example : later.example);
     }
 
-    /** Returns whether no format has fitted a text that may have a field of the query. */
+    /** Returns whether some text could not be parsed, although it may contain a field of the query. */
     public boolean hasUnparsed() {
         return example.expected().equals("fields");
     }

@@ -1,4 +1,4 @@
-/** The answers to reads, which the client and the commands share. Internal: it can change in any release. */
+/** The responses to reads, which the client and the CLI share. Internal: it can change in any release. */
 @NullMarked
 package io.tidemark.client.page;
 

@@ -50,7 +50,7 @@ final class SplitMerge {
     private List<LostOffsets> lost = new ArrayList<>();
     private List<ReadRecord> records = new ArrayList<>();
     private Map<Integer, Long> passed = new HashMap<>();
-    private List<ReadProgress> lastAnswers = new ArrayList<>();
+    private List<ReadProgress> lastResponses = new ArrayList<>();
     private long pageBytes;
 
     /** The fields of a merged page. */
@@ -246,7 +246,7 @@ final class SplitMerge {
         Split split = lane.first;
         if (split.passesAll()) {
             passed.put(split.partition, split.lastOffset(read.isBackward()));
-            split.page().ifPresent(page -> lastAnswers.add(page.fields()));
+            split.page().ifPresent(page -> lastResponses.add(page.fields()));
         }
         long last = split.lastOffset(read.isBackward());
         boolean endsInLoss = split.page().stream()
@@ -276,19 +276,19 @@ final class SplitMerge {
         if (isLast) {
             // Only the last plan of a read that follows has a token.
             next = lastPlan.orElseThrow().nextPageToken();
-            lastAnswers.add(lastPlan.get());
+            lastResponses.add(lastPlan.get());
         }
         Page page = new Page(
                 new Merged(next, isLast && next.isPresent(), uncompared.toField(), lost),
                 records,
                 0,
                 passed,
-                lastAnswers);
+                lastResponses);
         uncompared = UncomparedSum.NONE;
         lost = new ArrayList<>();
         records = new ArrayList<>();
         passed = new HashMap<>();
-        lastAnswers = new ArrayList<>();
+        lastResponses = new ArrayList<>();
         pageBytes = 0;
         return page;
     }

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Takes over from a chain of pages once the API offers splits, and gives their records as pages again. The caller offers it
- * each page, and fetches the next one itself whenever it gets none here. One thread takes the pages, and any may close it.
+ * Switches a sequential read to parallel splits once the API offers them, and merges their records back into pages. The
+ * caller passes each page to {@link #offer}, and fetches the next page itself whenever {@link #next} returns none. One
+ * thread takes the pages, and any thread may close it.
  */
 public final class SplitPages implements AutoCloseable {
     /** A server lets such a request wait, so that writes go first. */
@@ -22,7 +23,7 @@ public final class SplitPages implements AutoCloseable {
 
     private final Cluster api;
     private final Route route;
-    private final boolean addsUp;
+    private final boolean isAggregation;
     private int maxParallel;
     private volatile Optional<ParallelRead> running = Optional.empty();
 
@@ -31,15 +32,18 @@ public final class SplitPages implements AutoCloseable {
         Page fetch(ObjectNode request, Map<String, String> headers);
     }
 
-    /** @param addsUp whether the pages have counts or sums, and no records */
-    public SplitPages(Cluster api, Route route, boolean addsUp, int maxParallel) {
+    /** @param isAggregation whether the pages have counts or sums, and no records */
+    public SplitPages(Cluster api, Route route, boolean isAggregation, int maxParallel) {
         this.api = api;
         this.route = route;
-        this.addsUp = addsUp;
+        this.isAggregation = isAggregation;
         this.maxParallel = maxParallel;
     }
 
-    /** Returns whether splits give what follows this page. A page like it could still be the last that the caller needs. */
+    /**
+     * Returns whether the rest of the read uses splits. It does not if one more page like this could satisfy the
+     * caller.
+     */
     public boolean takesOver(Page last, long wanted) {
         return isRunning()
                 || (last.fields().maxParallel().isPresent()
@@ -48,18 +52,18 @@ public final class SplitPages implements AutoCloseable {
     }
 
     /**
-     * Begins the splits if {@link #takesOver} says so, and returns that.
+     * Starts the splits if {@link #takesOver} is true, and returns whether they are running.
      *
-     * @param request for the next page of the chain
-     * @param seen for each partition, the offset up to which an earlier run has come, inclusive
+     * @param request the request for the next sequential page
+     * @param seen for each partition, the offset that an earlier run has reached, inclusive
      */
     public boolean offer(Page last, ObjectNode request, Map<Integer, Long> seen, long wanted) {
         if (!isRunning() && takesOver(last, wanted)) {
             ObjectNode query = request.deepCopy();
-            Kind kind = addsUp
+            Kind kind = isAggregation
                     ? Kind.HISTOGRAM
                     : Kind.valueOf(query.path("order").asText("time").toUpperCase(Locale.ROOT));
-            boolean isSearch = addsUp
+            boolean isSearch = isAggregation
                     || Stream.of("search", "where", "filters", "key", "exact_key")
                             .anyMatch(query::hasNonNull);
             SplitRead read = new SplitRead(kind, isSearch, last, seen, maxParallel);
@@ -68,7 +72,10 @@ public final class SplitPages implements AutoCloseable {
         return isRunning();
     }
 
-    /** Returns empty if the chain must go on: before the splits, after them, or because they would be slower. */
+    /**
+     * Returns empty if the caller must read sequentially: before the splits, after them, or because they would be
+     * slower.
+     */
     public Optional<Page> next(long wanted) {
         try {
             Optional<Page> page = running.map(splits -> splits.next(wanted));
@@ -91,18 +98,18 @@ public final class SplitPages implements AutoCloseable {
 
     private Page send(ObjectNode query, Request next) {
         ObjectNode request = query.deepCopy().put("page_token", next.token());
-        if (next.isPlan() || !addsUp) {
+        if (next.isPlan() || !isAggregation) {
             request.put("limit", next.limit()).put(next.isPlan() ? "split_bytes" : "max_bytes", next.bytes());
         }
         return route.fetch(
                 next.follows() ? request : request.without("follow"), next.isPlan() ? Map.of() : LOWEST_PRIORITY);
     }
 
-    /** A sum with a damaged batch has no part that could be shown. */
+    /** Classifies a failure. A damaged batch is fatal for an aggregation, because a partial result would be wrong. */
     private Trouble troubleOf(RuntimeException failure) {
         Problem problem = api.problemOf(failure);
         Trouble trouble = Trouble.of(problem.status(), problem.name(), problem.isTemporary());
-        return addsUp && trouble == Trouble.DAMAGE ? Trouble.FINAL : trouble;
+        return isAggregation && trouble == Trouble.DAMAGE ? Trouble.FINAL : trouble;
     }
 
     /** Starts no further request, until the next offer. */

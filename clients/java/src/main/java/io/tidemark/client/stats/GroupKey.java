@@ -34,7 +34,7 @@ final class GroupKey implements Comparable<GroupKey> {
         return mayBeNumber && NUMBER.matcher(name).matches() ? new BigDecimal(name) : null;
     }
 
-    /** Numbers go by their size, then come other strings, and last the missing name. */
+    /** Sorts numbers by value, followed by other strings, and by the missing value last. */
     @Override
     public int compareTo(GroupKey other) {
         int order = TIMES.compare(timeMs, other.timeMs);

@@ -69,7 +69,7 @@ sealed interface MergedCell {
             return number == null;
         }
 
-        /** The trailing zeros of a sum would depend on the pages. */
+        /** Strips trailing zeros, because their number would depend on how the records were divided into pages. */
         Optional<BigDecimal> value() {
             return Optional.ofNullable(number)
                     .map(BigDecimal::stripTrailingZeros)
@@ -104,7 +104,7 @@ sealed interface MergedCell {
         }
     }
 
-    /** How often each number occurs. The API gives a number only one spelling. */
+    /** How often each number occurs. The API formats equal numbers identically. */
     final class Tally implements MergedCell {
         private final Map<BigDecimal, Long> counts = new HashMap<>();
         private long total;

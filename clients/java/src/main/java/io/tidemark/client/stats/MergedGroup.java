@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
-/** What all pages have of one group. The CLI also reads single results, so that it asks for no more than it prints. */
+/**
+ * One group, merged from all pages. The CLI also reads single results from it, so that it requests only what it prints.
+ */
 public final class MergedGroup implements Group {
     private final RowLayout layout;
     final GroupKey key;

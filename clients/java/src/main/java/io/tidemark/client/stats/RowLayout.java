@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
 
-/** What the rows of a query have: perhaps the time, then the names, the count, and a cell for each result. */
+/** The columns of a query's rows: the time if it has buckets, the group key, the count, and a cell for each result. */
 record RowLayout(boolean hasTime, List<String> groupBy, List<Result> results, OptionalInt digits) {
     record Result(Kind kind, String field) {}
 

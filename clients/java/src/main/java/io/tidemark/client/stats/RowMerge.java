@@ -17,7 +17,7 @@ final class RowMerge {
     private final MergeLimits limits;
     private final Map<GroupKey, MergedGroup> groups = new HashMap<>();
 
-    /** A query without time and names has its one group also if no record matches. */
+    /** A query without time buckets and group keys always has one group, even if no record matches. */
     RowMerge(RowLayout layout, MergeLimits limits) {
         this.layout = layout;
         this.limits = limits;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * because the scheduler never discards a page, or fetches it again.
  */
 public final class StatsRead {
-    /** For the responses that are on their way. */
+    /** The memory budget for the responses in flight. */
     private static final long MEMORY_BYTES =
             Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 4);
 
@@ -34,7 +34,7 @@ public final class StatsRead {
     private final Map<String, Long> withoutNumber = new HashMap<>();
     private UncomparedSum uncompared = UncomparedSum.NONE;
 
-    /** The client or the command, each with the names of its own options. Any thread can call it. */
+    /** Implemented by the client and the CLI, whose messages name different options. Any thread can call it. */
     public interface Caller {
         RuntimeException overLimit(MergeLimits.Excess excess);
 
@@ -44,7 +44,7 @@ public final class StatsRead {
     }
 
     /**
-     * @param groups by time, and then by their names
+     * @param groups sorted by time and group key
      * @param withoutNumber for each field whose numbers a result takes, how many records of the groups have none
      */
     public record Result(
@@ -66,14 +66,14 @@ public final class StatsRead {
     /** @param forChain fetches the pages after the first */
     public Result read(Cluster forChain, int maxParallel, Consumer<Progress> onProgress) {
         Page first = add(api.read(path, Map.of(), request));
-        // Each response gets room for more groups than the first has, because a page that ends early has read ahead
-        // in vain.
+        // Allow each response several times the size of the first, because a page that hits its size limit wastes the
+        // data that it has read ahead.
         int allowed = Math.min(maxParallel, first.fields().maxParallel().orElse(1));
         int width = (int) Math.min(allowed, Math.max(2, MEMORY_BYTES / 4 / first.length()));
         if (width > 1) {
             request.put("max_bytes", MEMORY_BYTES / width);
         }
-        try (SplitPages splits = new SplitPages(api, this::fetchSplit, /* addsUp= */ true, width)) {
+        try (SplitPages splits = new SplitPages(api, this::fetchSplit, /* isAggregation= */ true, width)) {
             for (Page page = withoutSize(first); !page.isLast(); ) {
                 splits.offer(page, request.put("page_token", page.nextToken().orElseThrow()), Map.of(), Long.MAX_VALUE);
                 page = splits.next(Long.MAX_VALUE).orElseGet(() -> add(forChain.read(path, Map.of(), request)));
@@ -87,7 +87,10 @@ public final class StatsRead {
         return withoutSize(add(api.withoutRetries().read(path, headers, body)));
     }
 
-    /** The scheduler need not keep room for groups that are added already. */
+    /**
+     * Returns the page with a size of zero, because the scheduler need not reserve memory for rows that are already
+     * merged.
+     */
     private static Page withoutSize(Page page) {
         return new Page(page.fields(), List.of(), 0);
     }
@@ -117,13 +120,16 @@ public final class StatsRead {
     private synchronized Result result(Map<Integer, Long> heldBack) {
         String records = uncompared.count() + (uncompared.count() == 1 ? " record has" : " records have");
         if (uncompared.hasUnparsed()) {
-            caller.warn(records + " a value that could not be parsed or compared." + " At least one is text that might count, but that matches none of the formats in" + " parse, such as " + uncompared.quotedValue() + ".");
+            caller.warn(records + " a value that could not be parsed or compared."
+                    + " At least one is text that might count, but that matches none of the formats in"
+                    + " parse, such as " + uncompared.quotedValue() + ".");
         } else if (uncompared.example().expected().equals("time")) {
             caller.warn(records + " a value that could not be compared, such as " + uncompared.quotedValue() + " in "
                     + uncompared.example().field() + ".");
         } else if (uncompared.count() > 0) {
             caller.warn(records
-                    + " a value that could not be aggregated or compared, such as " + uncompared.quotedValue() + " in " + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it meets the" + " conditions. To see such values, group by that field, or ask for its last value.");
+                    + " a value that could not be aggregated or compared, such as " + uncompared.quotedValue() + " in " + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it meets the"
+                            + " conditions. To see such values, group by that field, or ask for its last value.");
         }
         merge.emptyFields().forEach(field -> caller.warn("No group has a value for the field " + field + "."));
         return new Result(merge.sortedGroups(), uncompared, heldBack, Map.copyOf(withoutNumber));

@@ -5,16 +5,18 @@ import io.tidemark.wire.WireJson;
 import java.time.Duration;
 import java.util.Map;
 
-/** The API as the client or a command calls it. Each of the two has its own patience, exceptions and words. */
+/**
+ * The API as the Java client or the CLI calls it. Each of the two has its own retry policy, exceptions and messages.
+ */
 public interface Cluster {
-    /** Posts a request below the cluster that changes nothing, and returns the body of its answer. */
+    /** Posts a read-only request to a path relative to the cluster, and returns the response body. */
     byte[] read(String path, Map<String, String> headers, JsonNode body);
 
     /**
-     * Sends a write below the cluster. Returns its reports, also if they come with the status of an error. It is repeated
-     * after a lost answer only if it has an idempotency key.
+     * Sends a write to a path relative to the cluster. Returns its per-record reports, even if the status is an error.
+     * After a lost response, it is retried only if it has an idempotency key.
      *
-     * @param lines the number of records, or 0 for the route with lists
+     * @param lines the number of records, or 0 for {@code records:batch}
      */
     byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time);
 

@@ -51,9 +51,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpTransport implements AutoCloseable {
     public static final String CLOCK_ADVICE =
-            "The clock of this machine differs from that of AWS by more than five minutes." + " Correct the system time.";
+            "The clock of this machine differs from that of AWS by more than five minutes."
+                    + " Correct the system time.";
     public static final String PROXY_LOGIN_ADVICE =
-            "The proxy rejected the credentials. Check the user and the password in its URL, or in" + " http.proxyUser and http.proxyPassword.";
+            "The proxy rejected the credentials. Check the user and the password in its URL, or in"
+                    + " http.proxyUser and http.proxyPassword.";
 
     /** A proxy may have closed an idle connection. The check takes a millisecond, so a busy one goes without it. */
     static final long CHECK_AFTER_IDLE_MS = 100;

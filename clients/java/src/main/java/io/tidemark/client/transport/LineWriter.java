@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Stores records that are encoded for the API: one request at a time, so that keys keep their order, and each with its own
- * idempotency key. A call stops at the first record that is not stored. It returns all that are not known to be stored,
- * with the cause first. One thread stores at a time.
+ * Stores records that are encoded for the API: one request at a time, so that keys keep their order, and each with its
+ * own idempotency key. A call stops at the first record that is not stored. It returns all that are not known to be
+ * stored, with the cause first. One thread stores at a time.
  */
 public class LineWriter {
     public static final int MAX_RECORDS = 5000;
@@ -48,7 +48,7 @@ public class LineWriter {
     private boolean hasWarned;
     private String lastReport = "";
 
-    /** @param size about what the record needs in a batch */
+    /** @param size the approximate size of the record in a batch */
     public record Line(long number, String json, int size) {}
 
     /** @param thrown present if the whole request has failed */
@@ -58,7 +58,10 @@ public class LineWriter {
             return problem.equals(UNSENT) || problem.kafkaError().equals(NOT_ATTEMPTED);
         }
 
-        /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
+        /**
+         * Returns whether a record caused the failure. A 400 with a Kafka error is about the request, such as a reused
+         * idempotency key.
+         */
         public boolean blamesARecord() {
             int status = problem.status();
             return status == 413
@@ -172,15 +175,16 @@ public class LineWriter {
         byte[] body =
                 batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
         try {
-            byte[] answer = api.write(path, nextHeaders(), body, batch.size(), time);
-            return failuresIn(batch, new String(answer, UTF_8).lines().toList());
+            byte[] response = api.write(path, nextHeaders(), body, batch.size(), time);
+            return failuresIn(batch, new String(response, UTF_8).lines().toList());
         } catch (RuntimeException e) {
             return failed(batch, problemOf(e), Optional.of(e));
         }
     }
 
     /**
-     * Stores all records or none, on a condition. Goes on after each unfinished check.
+     * Stores all records or none, on a condition. If the API could not finish checking the condition, the request is
+     * repeated from where the check stopped.
      *
      * @param entries the JSON of the lines, each with an id
      */
@@ -189,11 +193,11 @@ public class LineWriter {
         while (true) {
             String body = "{\"entries\":[" + String.join(",", entries) + "],\"condition\":" + condition + "}";
             try {
-                JsonNode answer =
+                JsonNode response =
                         api.parse(api.write(path + ":batch", headers, body.getBytes(UTF_8), 0, api.timeout()));
-                JsonNode stored = answer.path("successes");
+                JsonNode stored = response.path("successes");
                 stored.forEach(report -> ((ObjectNode) report).put("error_code", 200));
-                JsonNode reports = stored.isEmpty() ? answer.path("failures") : stored;
+                JsonNode reports = stored.isEmpty() ? response.path("failures") : stored;
                 return failuresIn(
                         batch, reports.valueStream().map(JsonNode::toString).toList());
             } catch (RuntimeException e) {
@@ -240,7 +244,7 @@ public class LineWriter {
         return failures;
     }
 
-    /** Spares most reports the parser. */
+    /** A fast path that avoids parsing most reports. */
     protected boolean isPlainSuccess(String report) {
         return report.startsWith("{\"error_code\":200,") && !report.contains("\"warning\":");
     }

@@ -5,7 +5,7 @@ import io.tidemark.wire.ProblemData;
 /**
  * Why a request or a record has failed.
  *
- * @param status 0 if there was no answer
+ * @param status 0 if there was no response
  * @param body the API's error, or the error in its report of the record
  * @param isTemporary whether the same request could succeed later
  */
@@ -19,12 +19,12 @@ public record Problem(String message, int status, ProblemData body, boolean isTe
         return body.errorCode();
     }
 
-    /** Returns Tidemark's name for the error, or an empty text. */
+    /** Returns Tidemark's name for the error, or an empty string. */
     public String name() {
         return body.errorName().orElse("");
     }
 
-    /** Returns Kafka's name for the error, or an empty text. */
+    /** Returns Kafka's name for the error, or an empty string. */
     public String kafkaError() {
         return body.kafkaError().orElse("");
     }
