@@ -88,7 +88,8 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                         .isPresent()) {
                     throw new RecordFilter.UndecidedException(
                             ErrorName.DECIMAL_MARK_NEEDED,
-                            "whether the record at offset " + record.offset() + " matches depends on the decimal separator."
+                            "whether the record at offset " + record.offset()
+                                    + " matches depends on the decimal separator."
                                     + " Delete the replay, and start it again with decimal_mark");
                 }
                 yield Verdict.UNCOMPARED;

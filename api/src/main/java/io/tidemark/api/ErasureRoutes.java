@@ -37,8 +37,9 @@ record ErasureRoutes(
         ErasureService erasures,
         TableAdmin tables,
         TableRegistry tableRegistry) {
-    private static final String NO_RUN = "The table has not been processed yet by a run that supports erasure. Wait for the next run."
-            + " On AWS, check that tables.s3_key names the package of this release.";
+    private static final String NO_RUN =
+            "The table has not been processed yet by a run that supports erasure. Wait for the next run."
+                    + " On AWS, check that tables.s3_key names the package of this release.";
 
     Map<String, RouteHandler> byId() {
         return Map.of("listCopies", this::listCopies, "eraseKey", this::eraseKey);
@@ -116,7 +117,8 @@ record ErasureRoutes(
                         : last.obstacle().filter(text -> !text.isEmpty()).or(last::error))
                 .ifPresent(reason -> {
                     throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
-                            KafkaError.POLICY_VIOLATION, "The key's rows have not been erased from the table yet. " + reason)));
+                            KafkaError.POLICY_VIOLATION,
+                            "The key's rows have not been erased from the table yet. " + reason)));
                 });
         return ApiReply.json(200, new TableErasure(table.isPresent()));
     }

@@ -208,8 +208,7 @@ record FetchRoutes(
         Optional<String> offset = query.text("offset");
         if (from.isPresent() == offset.isPresent()) {
             throw HttpErrorException.badRequest(
-                    "Specify either the query parameter offset (a number, earliest or latest) or"
-                            + " from (a time).");
+                    "Specify either the query parameter offset (a number, earliest or latest) or" + " from (a time).");
         }
         return from.isPresent()
                 ? Optional.of(TimestampParser.required(query, "from"))
@@ -228,8 +227,10 @@ record FetchRoutes(
             if (request.answerType() != MediaType.JSON
                     && request.query().text(name).isPresent()) {
                 throw request.query()
-                        .invalid(name, "is only supported for JSON responses on this route."
-                                + " The topic's records route supports it for all formats");
+                        .invalid(
+                                name,
+                                "is only supported for JSON responses on this route."
+                                        + " The topic's records route supports it for all formats");
             }
         }
         return form;

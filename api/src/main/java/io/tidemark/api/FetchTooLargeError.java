@@ -25,7 +25,9 @@ final class FetchTooLargeError {
                 && fetched.abortedTransactions().size() <= HttpLimits.MAX_ABORTED_TRANSACTIONS;
         return new HttpError(
                 41300,
-                "The record at offset " + offset + " is too large for a JSON response: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes." + (fitsAsBatch ? " Read it with Accept: application/octet-stream." : KAFKA) + skip(offset));
+                "The record at offset " + offset + " is too large for a JSON response: the limit is "
+                        + HttpLimits.MAX_CARRIED_BYTES + " bytes."
+                        + (fitsAsBatch ? " Read it with Accept: application/octet-stream." : KAFKA) + skip(offset));
     }
 
     /** Returns the error for a first batch that is too large for a binary reply. */
@@ -34,7 +36,8 @@ final class FetchTooLargeError {
         RecordJson automatic = new RecordJson(Optional.empty(), Optional.empty(), Optional.empty(), true);
         FetchedRecordsJson first = FetchedRecordsJson.of(request, fetched, automatic, schemas, 1);
         String reason = batch.sizeBytes() > HttpLimits.MAX_BINARY_BYTES
-                ? " is too large for one response: it has " + batch.sizeBytes() + " bytes, and the limit is " + HttpLimits.MAX_BINARY_BYTES + " bytes."
+                ? " is too large for one response: it has " + batch.sizeBytes() + " bytes, and the limit is "
+                        + HttpLimits.MAX_BINARY_BYTES + " bytes."
                 : " overlaps more than " + HttpLimits.MAX_ABORTED_TRANSACTIONS + " aborted transactions.";
         return new HttpError(
                 41300,

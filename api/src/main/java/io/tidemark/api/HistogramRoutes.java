@@ -39,7 +39,8 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
                 .text("by")
                 .map(text -> BucketParser.parse(text, zone.orElse(RangeParameters.UTC))
                         .orElseThrow(() -> parameters.invalid(
-                                "by", "is \"" + ErrorTextShortener.text(text) + "\", but must be " + BucketParser.EXPECTED)));
+                                "by",
+                                "is \"" + ErrorTextShortener.text(text) + "\", but must be " + BucketParser.EXPECTED)));
         return RangeParameters.atLevel(
                 request, parameters, zone, selection -> histogram(request, parameters, selection, by));
     }
@@ -65,7 +66,8 @@ record HistogramRoutes(TimeRangeService ranges, SchemaLookup schemas, SplitRepli
         }
         if (parameters.text("limit").isPresent()) {
             throw parameters.invalid(
-                    "limit", "limits the number of splits, so it requires split_bytes."
+                    "limit",
+                    "limits the number of splits, so it requires split_bytes."
                             + " A histogram always counts all records");
         }
         RequestDeadline deadline = request.invocation().deadline();

@@ -81,7 +81,9 @@ final class PatternFilter implements RecordFilter {
     }
 
     private static HttpErrorException invalidCondition(QueryParameters parameters, IllegalArgumentException cause) {
-        return parameters.invalid("where", "is not valid: " + cause.getMessage()).named(ErrorName.INVALID_CONDITION);
+        return parameters
+                .invalid("where", "is not valid: " + cause.getMessage())
+                .named(ErrorName.INVALID_CONDITION);
     }
 
     static DecimalMark mark(QueryParameters parameters) {

@@ -77,7 +77,8 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             if (e.error() == SchemaError.NO_SUBJECT && choice.isImplicit()) {
                 throw HttpErrorException.at(
                         where,
-                        "type is missing, and the subject " + choice.part().subjectOf(request.topic()) + " has no schema. Specify BINARY, STRING or JSON.");
+                        "type is missing, and the subject " + choice.part().subjectOf(request.topic())
+                                + " has no schema. Specify BINARY, STRING or JSON.");
             }
             throw HttpErrorException.at(e.error().code(), where, e.getMessage());
         }
@@ -162,12 +163,11 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         }
         if (reservedBytes >= HandlerDependencies.ENCODED_RECORDS.limitBytes()) {
             throw new HttpErrorException(new HttpError(
-                    41300,
-                    "The encoded records are far larger than their JSON. Send fewer records in one request."));
+                    41300, "The encoded records are far larger than their JSON. Send fewer records in one request."));
         }
         if (!HandlerDependencies.ENCODED_RECORDS.tryReserve(lacking)) {
-            throw new HttpErrorException(
-                    HttpError.unavailable("There is currently not enough memory to encode the records. Send the request again."));
+            throw new HttpErrorException(HttpError.unavailable(
+                    "There is currently not enough memory to encode the records. Send the request again."));
         }
         reservedBytes += lacking;
     }

@@ -152,7 +152,9 @@ record QueueRoutes(
             TopicName topic = GroupConfig.deadLetterTopicIn(missing)
                     .orElseThrow(() -> HttpErrorException.badRequest(
                             "Dead letters go to the topic dlq.<group id>, but with this group id"
-                                    + " that is not a valid topic name. Set the group's " + GroupConfigKey.DEAD_LETTER_TOPIC.configName() + " first, or create the queue without dead letters (\"dead_letters\":false)."));
+                                    + " that is not a valid topic name. Set the group's "
+                                    + GroupConfigKey.DEAD_LETTER_TOPIC.configName()
+                                    + " first, or create the queue without dead letters (\"dead_letters\":false)."));
             rights.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
         }
         return missing;

@@ -49,7 +49,8 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
         boolean ignoresCase = parameters.flag("ignore_case");
         if (ignoresCase && spellings.stream().anyMatch(text -> text.size() > MAX_CASELESS_BYTES)) {
             throw parameters.invalid(
-                    "contains", "can have at most " + MAX_CASELESS_BYTES + " bytes with ignore_case. Search for a shorter string");
+                    "contains",
+                    "can have at most " + MAX_CASELESS_BYTES + " bytes with ignore_case. Search for a shorter string");
         }
         return spellings.isEmpty() && !ignoresCase
                 ? Optional.empty()

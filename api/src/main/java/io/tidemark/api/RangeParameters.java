@@ -142,8 +142,10 @@ final class RangeParameters {
             return ZoneNames.find(name);
         } catch (DateTimeException _) {
             throw parameters
-                    .invalid("zone", "is not a known time zone. Specify a name such as Europe/Berlin, or an offset"
-                            + " such as -05:00")
+                    .invalid(
+                            "zone",
+                            "is not a known time zone. Specify a name such as Europe/Berlin, or an offset"
+                                    + " such as -05:00")
                     .named(ErrorName.UNKNOWN_TIME_ZONE);
         }
     }

@@ -37,11 +37,13 @@ final class SplitReplies {
     ApiReply plan(ApiRequest request, QueryParameters parameters, RangeQuery query, SplitPlan.Limits limits) {
         Optional<String> token = parameters.text("page_token");
         if (request.answerType() != MediaType.JSON) {
-            throw parameters.invalid("split_bytes", "returns a plan, which is only available as JSON. Send Accept: application/json");
+            throw parameters.invalid(
+                    "split_bytes", "returns a plan, which is only available as JSON. Send Accept: application/json");
         }
         if (token.equals(Optional.of("latest"))) {
             throw parameters.invalid(
-                    "split_bytes", "divides stored records into splits, so it cannot be combined with page_token=latest");
+                    "split_bytes",
+                    "divides stored records into splits, so it cannot be combined with page_token=latest");
         }
         SplitPlan plan = HttpErrorConverter.valueOf(ranges.plan(query, token, limits));
         return ApiReply.json(

@@ -73,7 +73,8 @@ record StatsRoute(TimeRangeService ranges, SchemaLookup schemas, SplitReplies sp
     private static JsonFieldReader json(QueryParameters parameters) {
         String json = parameters.formText("stats").orElseThrow();
         if (!StrictJsonMapper.isJson(json, 0)) {
-            throw parameters.invalid("stats", "is not JSON. Specify an object such as {\"results\":[{\"sum\":\"ms\"}]}");
+            throw parameters.invalid(
+                    "stats", "is not JSON. Specify an object such as {\"results\":[{\"sum\":\"ms\"}]}");
         }
         return StatsQuery.reader(StrictJsonMapper.read(json));
     }

@@ -99,7 +99,13 @@ record TimeRangeRoutes(
             return stream(request, read, token);
         }
         RangePoll poll = new RangePoll(
-                newRecords, clock, selection, request.invocation(), isServer, maxWait, next -> page(request, read, next));
+                newRecords,
+                clock,
+                selection,
+                request.invocation(),
+                isServer,
+                maxWait,
+                next -> page(request, read, next));
         ApiReply reply = poll.next(token);
         return isServer ? reply : reply.awaitLast();
     }
@@ -161,15 +167,19 @@ record TimeRangeRoutes(
             freeBytes -= RangePageJson.MAX_HELD_BACK_BYTES;
         }
         RangePage found = HttpErrorConverter.valueOf(ranges.read(
-                read.queries().get(), token, limits.withPageBytes(Math.min(read.pageBytes(), freeBytes)), read.searched()));
+                read.queries().get(),
+                token,
+                limits.withPageBytes(Math.min(read.pageBytes(), freeBytes)),
+                read.searched()));
         invocation.add(InvocationMetric.RECORDS, found.records().size());
         int maxParallel = splitReplies.offeredWidth(request, found.readBytes());
         boolean isCompacted = found.start().isPresent() && isCompacted(read.selection());
         return new RangePoll.Answer(
                 found,
                 page -> isBinary
-                ? ApiReply.binary(BinaryRangePage.of(page, read.follows(), maxParallel, isCompacted).encode(fields::of))
-                : ApiReply.json(200, json.page(page, read.follows(), maxParallel, isCompacted)));
+                        ? ApiReply.binary(BinaryRangePage.of(page, read.follows(), maxParallel, isCompacted)
+                                .encode(fields::of))
+                        : ApiReply.json(200, json.page(page, read.follows(), maxParallel, isCompacted)));
     }
 
     /** The read has just put the topic into the cache. */
@@ -183,7 +193,8 @@ record TimeRangeRoutes(
                 .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
                 .orElse(0L);
         if (waitMs > 0 && !follows) {
-            throw parameters.invalid("max_wait_ms", "requires follow=true, because no other read waits for new records");
+            throw parameters.invalid(
+                    "max_wait_ms", "requires follow=true, because no other read waits for new records");
         }
         if (waitMs > 0 && request.body().size() > MAX_WAITING_BODY_BYTES) {
             throw parameters.invalid(

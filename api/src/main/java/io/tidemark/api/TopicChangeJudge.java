@@ -65,7 +65,8 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         }
         throw Consents.refusal(List.of(new Need(
                 Consent.MORE_PARTITIONS,
-                "Increasing the partitions from " + topic.partitionCount() + " to " + count + " cannot be undone, and moves keys to other partitions."
+                "Increasing the partitions from " + topic.partitionCount() + " to " + count
+                        + " cannot be undone, and moves keys to other partitions."
                         + " A consumer that is behind can then receive a key's newer records before its older ones.")));
     }
 

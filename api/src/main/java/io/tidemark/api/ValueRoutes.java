@@ -120,7 +120,8 @@ record ValueRoutes(RecordAppender appender, Clock clock, String clusterId) {
         List<String> warnings = new ArrayList<>();
         long withoutTime = ownTimes.stream().filter(Optional::isEmpty).count();
         if (withoutTime > 0 && request.query().formText(TIME_FIELD).isPresent()) {
-            warnings.add("In " + withoutTime + " of " + stored.size() + " records, the time field is missing, unreadable or out of range."
+            warnings.add("In " + withoutTime + " of " + stored.size()
+                    + " records, the time field is missing, unreadable or out of range."
                     + " These records were given the time of the request.");
         }
         long oldestMs =

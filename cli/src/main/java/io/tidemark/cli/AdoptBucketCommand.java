@@ -37,7 +37,11 @@ import picocli.CommandLine.Spec;
         name = "adopt-bucket",
         description = "cut over to a restored DynamoDB table, and retire the old one",
         footer = {
-            "This transfers the bucket to the restored table." + " The old table then rejects all requests, and new records get offsets that it never" + " used. Maintenance deletes the objects that only the old table refers to after 24" + " hours at the earliest. If the command is interrupted, run it again." + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
+            "This transfers the bucket to the restored table."
+                    + " The old table then rejects all requests, and new records get offsets that it never"
+                    + " used. Maintenance deletes the objects that only the old table refers to after 24"
+                    + " hours at the earliest. If the command is interrupted, run it again."
+                    + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
             "",
             "Example:",
             "  tidemark adopt-bucket --table orders-log-restored --bucket orders-log-1234"
@@ -61,7 +65,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "proceed even if the old table is unknown, or if this table refers to none of the" + " bucket's objects")
+            description = "proceed even if the old table is unknown, or if this table refers to none of the"
+                    + " bucket's objects")
     boolean force;
 
     @Override
@@ -100,7 +105,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
         try (AwsStores old = owner.isPresent() ? openUnlessDeleted(owner.get(), environment) : null) {
             Optional<ItemStore> oldTable = Optional.ofNullable(old).map(AwsStores::items);
             Optional<String> otherBucketOfOldTable = oldTable.flatMap(table -> otherBucket(table, stores));
-            Optional<ItemStore> replaced = otherBucketOfOldTable.isEmpty() ? oldTable.filter(log::replaces) : Optional.empty();
+            Optional<ItemStore> replaced =
+                    otherBucketOfOldTable.isEmpty() ? oldTable.filter(log::replaces) : Optional.empty();
             requireObjects(log, stores, text, replaced);
             if (isOwnerUnknown && replaced.isEmpty() && otherBucketOfOldTable.isEmpty() && !force) {
                 throw unknownOwner();
@@ -119,8 +125,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
             if (replaced.isPresent()) {
                 out.println("The table " + owner.orElseThrow() + " is retired.");
             } else if (otherBucketOfOldTable.isPresent()) {
-                out.println("The table " + owner.orElseThrow() + " uses the bucket " + otherBucketOfOldTable.orElseThrow()
-                        + ", so it stays in service.");
+                out.println("The table " + owner.orElseThrow() + " uses the bucket "
+                        + otherBucketOfOldTable.orElseThrow() + ", so it stays in service.");
             } else if (isOwnerUnknown) {
                 out.println("No table was retired, because the bucket does not record which table used it.");
             }
@@ -133,8 +139,10 @@ final class AdoptBucketCommand implements Callable<Integer> {
     }
 
     private static CommandFailure unknownOwner() {
-        return new CommandFailure(
-                "the bucket does not record which table uses it, so that table cannot be retired," + " and would keep acknowledging writes. If maintenance has never run on the old" + " table, run it once to mark the bucket. Otherwise, stop all servers and functions" + " that use the old table, and add --force.");
+        return new CommandFailure("the bucket does not record which table uses it, so that table cannot be retired,"
+                + " and would keep acknowledging writes. If maintenance has never run on the old"
+                + " table, run it once to mark the bucket. Otherwise, stop all servers and functions"
+                + " that use the old table, and add --force.");
     }
 
     /**
@@ -175,7 +183,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
         if (ownBucket.isPresent() && hasOwnedThisBucket) {
             risks.add(table + " uses the bucket " + ownBucket.get() + ", and would lose it.");
         } else if (old.isPresent() && TableIdItem.readBucket(old.get()).isEmpty()) {
-            risks.add("This bucket may be only a copy of that table's bucket." + " This cannot be verified until maintenance of this release has run on that table.");
+            risks.add("This bucket may be only a copy of that table's bucket."
+                    + " This cannot be verified until maintenance of this release has run on that table.");
         }
         erasureRisk.ifPresent(risks::add);
         if (risks.isEmpty()) {
@@ -193,12 +202,13 @@ final class AdoptBucketCommand implements Callable<Integer> {
 
     private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (log.lacksObjects()) {
-            throw new CommandFailure(
-                    "the table " + text.table() + " refers to missing objects. Check the bucket name." + " If it is correct, repair the table first:\n  " + repairCommand(log, stores, text, old));
+            throw new CommandFailure("the table " + text.table() + " refers to missing objects. Check the bucket name."
+                    + " If it is correct, repair the table first:\n  " + repairCommand(log, stores, text, old));
         }
         if (!force && log.ownership().hasOnlyUnknownObjects()) {
-            throw new CommandFailure(
-                    "the table " + text.table() + " does not refer to any object in this bucket, so its maintenance would delete" + " them all. Check both names. To adopt anyway, add --force.");
+            throw new CommandFailure("the table " + text.table()
+                    + " does not refer to any object in this bucket, so its maintenance would delete"
+                    + " them all. Check both names. To adopt anyway, add --force.");
         }
     }
 
@@ -231,9 +241,8 @@ final class AdoptBucketCommand implements Callable<Integer> {
         try {
             return log.adopt(old);
         } catch (RuntimeException e) {
-            throw new CommandFailure(
-                    e.getMessage()
-                            + "\nBoth tables may now reject all requests." + " Run the command again, or roll back by running it for the old table.");
+            throw new CommandFailure(e.getMessage() + "\nBoth tables may now reject all requests."
+                    + " Run the command again, or roll back by running it for the old table.");
         }
     }
 

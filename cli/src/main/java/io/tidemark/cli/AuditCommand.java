@@ -57,8 +57,8 @@ final class AuditCommand implements Callable<Integer> {
             names = "--garbage-days",
             paramLabel = "N",
             converter = Days.class,
-            description =
-                    "report orphan objects older than N days, or than a duration such as 36h, if" + " no sweep has started within that time (default 2)")
+            description = "report orphan objects older than N days, or than a duration such as 36h, if"
+                    + " no sweep has started within that time (default 2)")
     Optional<Duration> garbageAge = Optional.empty();
 
     /**

@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
         name = "copy",
         description = "copy a whole log to an empty one; can be interrupted and resumed",
         footer = {
-            "The source must not change during the copy. See docs/copy.md, which also shows how to" + " copy a single topic.",
+            "The source must not change during the copy. See docs/copy.md, which also shows how to"
+                    + " copy a single topic.",
             "",
             "  tidemark copy --data .tidemark --to-table orders-log --to-bucket orders-log-1234",
             "  tidemark copy --table orders-log-restored --bucket orders-log-1234 --to-data backup/",
@@ -45,7 +46,10 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CopyCommand implements Callable<Integer> {
-    private static final String ERASING = "An erasure is still in progress, so the copy could contain erased data." + " Only the maintenance of a running log removes that data, usually by %s, or later if" + " delete.retention.ms is high. It remains in a restored table, and in the directory of a" + " stopped server.";
+    private static final String ERASING = "An erasure is still in progress, so the copy could contain erased data."
+            + " Only the maintenance of a running log removes that data, usually by %s, or later if"
+            + " delete.retention.ms is high. It remains in a restored table, and in the directory of a"
+            + " stopped server.";
     private static final int BAR_WIDTH = 30;
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.-]+");
 

@@ -29,12 +29,14 @@ final class CutoverText {
                     + list(reverted.queues().stream().map(dropped -> dropped.group() + " on " + dropped.topic())));
         }
         if (!lines.isEmpty()) {
-            lines.add("Recreate them before producers write again, or they will skip the records that are" + " written until then.");
+            lines.add("Recreate them before producers write again, or they will skip the records that are"
+                    + " written until then.");
         }
         if (!reverted.configs().isEmpty()) {
             lines.add("The restore changes these topic configs:");
             reverted.configs().forEach(change -> lines.add("  " + describe(change)));
-            lines.add("A lower retention or a different cleanup policy deletes data as soon as maintenance" + " runs. To prevent that, see docs/backup-and-restore.md#after-the-cutover.");
+            lines.add("A lower retention or a different cleanup policy deletes data as soon as maintenance"
+                    + " runs. To prevent that, see docs/backup-and-restore.md#after-the-cutover.");
         }
         return lines.stream().map(Terminal::safe).toList();
     }
@@ -47,8 +49,8 @@ final class CutoverText {
     static List<String> of(CarriedOffsets offsets) {
         List<String> lines = new ArrayList<>();
         if (!offsets.groups().isEmpty()) {
-            lines.add(Terminal.safe(
-                    "These consumer groups keep committed offsets that are not in the backup: " + list(offsets.groups().stream())));
+            lines.add(Terminal.safe("These consumer groups keep committed offsets that are not in the backup: "
+                    + list(offsets.groups().stream())));
         }
         if (!offsets.isComplete()) {
             lines.add("Consumer groups that are newer than the backup may have lost their offsets, and would skip new"

@@ -47,7 +47,9 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
                 data, backup, environment.clock(), (copy, old) -> effects.addAll(describe(prepare(copy, old))));
         out.println(missingDirectoryNote + "Restored " + data + " from " + backup + ".");
         effects.forEach(out::println);
-        replaced.ifPresent(old -> out.println("The previous data is in " + old + ". Erasures do not apply to it, so delete it once you no longer need it. To roll back:\n  " + RestoreText.shell(
+        replaced.ifPresent(old -> out.println("The previous data is in " + old
+                + ". Erasures do not apply to it, so delete it once you no longer need it. To roll back:\n  "
+                + RestoreText.shell(
                         List.of("tidemark", "restore", "--data", data.toString(), "--from", old.toString()))));
     }
 
@@ -73,8 +75,8 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
             LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
             if (log.lacksObjects()) {
-                throw new CommandFailure(
-                        "not restored: objects are missing from the backup." + " Run `tidemark repair --data` on a copy of it.");
+                throw new CommandFailure("not restored: objects are missing from the backup."
+                        + " Run `tidemark repair --data` on a copy of it.");
             }
             return log.follow(old.map(store -> new LogSwitch.Replaced(store.objects(), store.items())));
         } catch (StartupException e) {
@@ -85,20 +87,24 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
     private static List<String> describe(LogSwitch.Outcome outcome) {
         List<String> lines = new ArrayList<>();
         lines.add(outcome.dropped()
-                .map(count -> "Dropped " + RepairText.count(count, "record") + " (counted by offsets) that the previous data had and the backup does not.")
-                .orElse("The previous data is missing, damaged or older than the backup, so the dropped" + " records cannot be counted."));
+                .map(count -> "Dropped " + RepairText.count(count, "record")
+                        + " (counted by offsets) that the previous data had and the backup does not.")
+                .orElse("The previous data is missing, damaged or older than the backup, so the dropped"
+                        + " records cannot be counted."));
         if (!outcome.droppedTopics().isEmpty()) {
             lines.add("Dropped these topics, with their tables: " + String.join(", ", outcome.droppedTopics()) + ".");
         }
-        lines.add(
-                "Users, passwords and ACLs come from the " + (outcome.hasOldUsers() ? "previous data." : "backup."));
+        lines.add("Users, passwords and ACLs come from the " + (outcome.hasOldUsers() ? "previous data." : "backup."));
         lines.add(
                 outcome.jumpedPartitions() == 0
-                        ? "No offsets have jumped: each partition continues at or just above its" + " previous end offset."
-                        : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition") + " whose previous end offset is unknown.");
+                        ? "No offsets have jumped: each partition continues at or just above its"
+                                + " previous end offset."
+                        : "Offsets have jumped in " + RepairText.count(outcome.jumpedPartitions(), "partition")
+                                + " whose previous end offset is unknown.");
         lines.addAll(CutoverText.of(outcome.groupOffsets()));
         new ErasurePlanText(outcome.erasures()).risk().ifPresent(lines::add);
-        lines.add(RestoreText.PRODUCERS + " Then follow the checklist in docs/backup-and-restore.md#after-the-cutover.");
+        lines.add(
+                RestoreText.PRODUCERS + " Then follow the checklist in docs/backup-and-restore.md#after-the-cutover.");
         return lines;
     }
 }

@@ -33,9 +33,12 @@ record ErasurePlanText(ErasurePlan plan) {
             reasons.add("The backup is older than " + ErasureRecord.RETENTION.toDays()
                     + " days, and erasures are recorded only for that long.");
         } else if (!plan.unrecorded().isEmpty()) {
-            reasons.add("These topics may have had unrecorded erasures since the backup: " + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", ")) + ". Release 0.12.0 does not record erasures, and an interrupted request is not recorded either.");
+            reasons.add("These topics may have had unrecorded erasures since the backup: "
+                    + plan.unrecorded().stream().map(TopicName::value).collect(Collectors.joining(", "))
+                    + ". Release 0.12.0 does not record erasures, and an interrupted request is not recorded either.");
         }
         return Optional.of(String.join(" ", reasons)
-                + " The restore brings back the records that those erasures removed, so you must" + " erase those keys again.");
+                + " The restore brings back the records that those erasures removed, so you must"
+                + " erase those keys again.");
     }
 }

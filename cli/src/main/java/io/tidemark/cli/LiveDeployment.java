@@ -89,7 +89,8 @@ final class LiveDeployment implements AutoCloseable {
                             .otherOwner()
                             .map(owner -> "The bucket belongs to " + owner + ", and nothing")
                             .orElse("Nothing")
-                    + " shows that this bucket has ever belonged to the table " + table() + ". Check both names. If they are correct, see" + " docs/reference/recovery.md#restore-manually.");
+                    + " shows that this bucket has ever belonged to the table " + table()
+                    + ". Check both names. If they are correct, see" + " docs/reference/recovery.md#restore-manually.");
         }
     }
 
@@ -97,7 +98,9 @@ final class LiveDeployment implements AutoCloseable {
     void requireNeverOwner(String newTable) {
         if (ownership.readAllMarks().stream().anyMatch(mark -> mark.tableName().equals(newTable))) {
             throw new CommandFailure(
-                    "The table " + newTable + " has already adopted the bucket, so this command does not change it." + " To finish that cutover, see docs/backup-and-restore.md#restore-on-aws." + " To restore to the same time again, specify a time that differs by one second.");
+                    "The table " + newTable + " has already adopted the bucket, so this command does not change it."
+                            + " To finish that cutover, see docs/backup-and-restore.md#restore-on-aws."
+                            + " To restore to the same time again, specify a time that differs by one second.");
         }
     }
 
@@ -111,8 +114,7 @@ final class LiveDeployment implements AutoCloseable {
         Optional<String> owner = laterOwner();
         if (owner.isEmpty()) {
             return MaintenancePause.until(items, environment.clock())
-                    .orElseThrow(
-                            () -> new CommandFailure("The maintenance pause has expired. Run the command again."));
+                    .orElseThrow(() -> new CommandFailure("The maintenance pause has expired. Run the command again."));
         }
         requireOwnBucket();
         try (ItemAndObjectStores other = ItemAndObjectStores.openTable(beside(owner.get()), environment)) {

@@ -54,20 +54,22 @@ final class LocalCommand implements Callable<Integer> {
             names = "--kafka-port",
             paramLabel = "PORT",
             converter = Port.class,
-            description = "port for the Kafka API; 0 picks a free port (default 9092, or a free port if that is in use)")
+            description =
+                    "port for the Kafka API; 0 picks a free port (default 9092, or a free port if that is in use)")
     Optional<Integer> kafkaPort = Optional.empty();
 
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "address that both ports listen on, or 0.0.0.0 for all addresses (default 127.0.0.1)." + " An address that other machines can reach requires --tls-cert or --no-logins")
+            description = "address that both ports listen on, or 0.0.0.0 for all addresses (default 127.0.0.1)."
+                    + " An address that other machines can reach requires --tls-cert or --no-logins")
     Optional<String> host = Optional.empty();
 
     @Option(
             names = "--allow-host",
             paramLabel = "NAME",
-            description =
-                    "an additional host name to accept in URLs, besides localhost and IP" + " addresses. With --tls-cert, every name is accepted")
+            description = "an additional host name to accept in URLs, besides localhost and IP"
+                    + " addresses. With --tls-cert, every name is accepted")
     Set<String> allowedHosts = new HashSet<>();
 
     @Option(
@@ -90,14 +92,19 @@ final class LocalCommand implements Callable<Integer> {
             names = "--advertise",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "address at which Kafka clients, other servers and this server itself reach the Kafka" + " API (default: the --host address, or 127.0.0.1 for 0.0.0.0)." + " With --table, servers that have this option share their consumer groups, and servers" + " without it have no consumer groups")
+            description = "address at which Kafka clients, other servers and this server itself reach the Kafka"
+                    + " API (default: the --host address, or 127.0.0.1 for 0.0.0.0)."
+                    + " With --table, servers that have this option share their consumer groups, and servers"
+                    + " without it have no consumer groups")
     Optional<InetSocketAddress> advertised = Optional.empty();
 
     @Option(
             names = "--bootstrap-address",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "a DNS name that always resolves to running servers." + " Kafka clients see it as an additional broker, so they can reconnect after all server" + " addresses have changed. Requires --table and --advertise")
+            description = "a DNS name that always resolves to running servers."
+                    + " Kafka clients see it as an additional broker, so they can reconnect after all server"
+                    + " addresses have changed. Requires --table and --advertise")
     Optional<InetSocketAddress> bootstrapAddress = Optional.empty();
 
     @Mixin
@@ -107,23 +114,25 @@ final class LocalCommand implements Callable<Integer> {
             names = "--maintenance-interval",
             paramLabel = "SECONDS",
             converter = IntervalOrOff.class,
-            description =
-                    "interval between maintenance runs, such as 30 or 5m, or off (default 30; off" + " for a deployment on AWS, which runs its own maintenance)")
+            description = "interval between maintenance runs, such as 30 or 5m, or off (default 30; off"
+                    + " for a deployment on AWS, which runs its own maintenance)")
     Optional<Duration> maintenanceInterval = Optional.empty();
 
     @Option(
             names = "--commit-interval",
             paramLabel = "TIME",
             converter = CommitInterval.class,
-            description =
-                    "how long to collect records from Kafka producers before writing them, such as" + " 250ms or 1s. A longer interval costs less but adds latency; 0 writes" + " immediately (default 250ms with --table, otherwise 0)")
+            description = "how long to collect records from Kafka producers before writing them, such as"
+                    + " 250ms or 1s. A longer interval costs less but adds latency; 0 writes"
+                    + " immediately (default 250ms with --table, otherwise 0)")
     Optional<Duration> commitInterval = Optional.empty();
 
     @Option(
             names = "--max-early-flushes",
             paramLabel = "N",
-            description =
-                    "maximum number of additional writes that Kafka clients can trigger per commit" + " interval. 0 costs the least, but slows down clients that wait for each" + " response (default: no limit)")
+            description = "maximum number of additional writes that Kafka clients can trigger per commit"
+                    + " interval. 0 costs the least, but slows down clients that wait for each"
+                    + " response (default: no limit)")
     Optional<Integer> maxEarlyFlushes = Optional.empty();
 
     @Option(
@@ -138,14 +147,17 @@ final class LocalCommand implements Callable<Integer> {
 
     @Option(
             names = "--queue-lag-metric",
-            description = "measure the lag of all queues every minute for /metrics, even with --table." + " This costs about $0.02 a month per queue, plus $0.01 for each of its partitions")
+            description = "measure the lag of all queues every minute for /metrics, even with --table."
+                    + " This costs about $0.02 a month per queue, plus $0.01 for each of its partitions")
     boolean paysForQueueLag;
 
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
             converter = Level.class,
-            description = "error, warn, info or debug (default warn). The log goes to standard error." + " Every level except error includes the audit log of who changed a topic, a user or a" + " group. The info and debug levels also log each HTTP request, without its query string")
+            description = "error, warn, info or debug (default warn). The log goes to standard error."
+                    + " Every level except error includes the audit log of who changed a topic, a user or a"
+                    + " group. The info and debug levels also log each HTTP request, without its query string")
     Optional<LogLevel> logLevel = Optional.empty();
 
     @Option(

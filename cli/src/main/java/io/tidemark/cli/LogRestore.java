@@ -36,8 +36,12 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     void run(boolean givesUp, Confirmation confirmation) throws StartupException {
         try (ItemAndObjectStores restored = ItemAndObjectStores.open(live.beside(table), environment)) {
             if (!restored.objects().list("tables/", "", 1).isEmpty()) {
-                text.say("iceberg", "If you abandon the restore, delete the folder tables/NAME-NUMBER/ of each Iceberg table");
-                text.say("", "dropped since the restore time. If you cut over, delete those of the tables created since.");
+                text.say(
+                        "iceberg",
+                        "If you abandon the restore, delete the folder tables/NAME-NUMBER/ of each Iceberg table");
+                text.say(
+                        "",
+                        "dropped since the restore time. If you cut over, delete those of the tables created since.");
                 text.say("", "Nothing else deletes them. See docs/reference/recovery.md#folders-that-you-must-delete.");
             }
             // A sound table gets no write that would raise its layout.
@@ -58,7 +62,10 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
             }
         }
         live.laterOwner()
-                .ifPresent(owner -> text.warn("the deployment now uses the table " + owner + ". A second cutover also drops all records that were written since the first one." + " That can be more than the list above shows, because it only compares the sizes" + " of the two tables."));
+                .ifPresent(owner -> text.warn("the deployment now uses the table " + owner
+                        + ". A second cutover also drops all records that were written since the first one."
+                        + " That can be more than the list above shows, because it only compares the sizes"
+                        + " of the two tables."));
         printNextSteps(live.requireOwnerIsPaused());
     }
 
@@ -77,8 +84,10 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
                 survey.plans().stream().filter(plan -> plan.losses().isEmpty()).toList();
         int withLosses = survey.plans().size() - lossless.size();
         if (withLosses > 0 && old.isEmpty()) {
-            text.warn(
-                    "the table " + live.table() + " may still have these records. However, a repair can only read from a table" + " that has owned the bucket continuously since the restore time." + " See docs/backup-and-restore.md#restore-a-second-time.");
+            text.warn("the table " + live.table()
+                    + " may still have these records. However, a repair can only read from a table"
+                    + " that has owned the bucket continuously since the restore time."
+                    + " See docs/backup-and-restore.md#restore-a-second-time.");
         }
         if (withLosses > 0 && givesUp) {
             confirmation.requireAlways(() -> RepairText.question(survey.plans()), "Nothing was given up.");
@@ -110,7 +119,9 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         Map<TopicId, Topic> currentTopics = new LinkedHashMap<>();
         current.topics().all().forEach(topic -> currentTopics.put(topic.id(), topic));
         boolean isFirst = live.laterOwner().isEmpty();
-        text.say("compared", "with the table " + live.tableInUse() + ". The cutover drops what was added to that table:");
+        text.say(
+                "compared",
+                "with the table " + live.tableInUse() + ". The cutover drops what was added to that table:");
         for (Topic topic : restored.topics().all()) {
             Optional<Topic> today = Optional.ofNullable(currentTopics.remove(topic.id()));
             if (today.isPresent()) {
@@ -162,15 +173,18 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         text.say("", "3. In the module block, set table_name = \"" + table + "\". Then run these commands in your");
         text.say(
                 "",
-                "   Terraform directory, with your own name for module.tidemark." + " The plan must not replace a table.");
+                "   Terraform directory, with your own name for module.tidemark."
+                        + " The plan must not replace a table.");
         text.command("terraform state rm " + TABLE_IN_TERRAFORM);
         text.command(RestoreText.shell(List.of("terraform", "import", TABLE_IN_TERRAFORM, table)));
         text.command("terraform apply");
         text.say(
                 "",
-                "4. Start your servers with the new table, and follow" + " docs/backup-and-restore.md#after-the-cutover.");
+                "4. Start your servers with the new table, and follow"
+                        + " docs/backup-and-restore.md#after-the-cutover.");
         text.say("", "   " + RestoreText.PRODUCERS);
-        text.say("", "   If you use the IAM policy in docs/reference/recovery.md#permissions, add the new table to it.");
+        text.say(
+                "", "   If you use the IAM policy in docs/reference/recovery.md#permissions, add the new table to it.");
         text.say("", "5. Delete the old table when you no longer need it. Erasures do not remove values from it.");
         text.command(text.aws("update-table", owner, "--no-deletion-protection-enabled"));
         text.command(text.aws("delete-table", owner));

@@ -47,7 +47,9 @@ import picocli.CommandLine.TypeConversionException;
         footer = {
             "Run \"tidemark COMMAND --help\" to see a command's options.",
             "",
-            "Tidemark requires Java 25 or later. It uses the Java in JAVA_HOME, or else the first" + " one on the PATH. In a clone of the repository, this must be a JDK." + " To pass options to Java, such as -Xmx4g for more memory, set TIDEMARK_JAVA_OPTIONS."
+            "Tidemark requires Java 25 or later. It uses the Java in JAVA_HOME, or else the first"
+                    + " one on the PATH. In a clone of the repository, this must be a JDK."
+                    + " To pass options to Java, such as -Xmx4g for more memory, set TIDEMARK_JAVA_OPTIONS."
         })
 public final class Main {
     private static final int HELP_WIDTH = 100;
@@ -63,7 +65,10 @@ public final class Main {
             description = "show this help and exit")
     boolean help;
 
-    @Option(names = "--version", versionHelp = true, description = "show the version and the newest storage layout, and exit")
+    @Option(
+            names = "--version",
+            versionHelp = true,
+            description = "show the version and the newest storage layout, and exit")
     boolean version;
 
     private Main() {}

@@ -27,7 +27,9 @@ final class RackOption {
             paramLabel = "ZONE",
             defaultValue = "${env:TIDEMARK_RACK:-none}",
             converter = Name.class,
-            description = "this server's availability zone, such as eu-central-1a, or ecs to read it from the" + " ECS task metadata. A consumer with this client.rack is assigned partitions in this" + " zone (default: TIDEMARK_RACK, or none)")
+            description = "this server's availability zone, such as eu-central-1a, or ecs to read it from the"
+                    + " ECS task metadata. A consumer with this client.rack is assigned partitions in this"
+                    + " zone (default: TIDEMARK_RACK, or none)")
     String rack = "none";
 
     ServerOptions applyTo(ServerOptions options, Map<String, String> variables) {

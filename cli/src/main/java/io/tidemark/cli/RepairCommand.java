@@ -39,7 +39,9 @@ import picocli.CommandLine.Spec;
         name = "repair",
         description = "make partitions with missing or damaged records readable again",
         footer = {
-            "Reads the whole log, shows what it would do, and asks for confirmation." + " It can be interrupted and run again. After a restore, run it before adopt-bucket," + " and before any producer writes. See docs/reference/recovery.md.",
+            "Reads the whole log, shows what it would do, and asks for confirmation."
+                    + " It can be interrupted and run again. After a restore, run it before adopt-bucket,"
+                    + " and before any producer writes. See docs/reference/recovery.md.",
             "",
             "Examples:",
             "  tidemark repair --table restored --bucket orders-1234 --from-table orders",
@@ -70,7 +72,9 @@ final class RepairCommand implements Callable<Integer> {
     @Option(names = "--give-up", description = "accept the loss of records that cannot be recovered")
     boolean givesUp;
 
-    @Option(names = "--force", description = "proceed even if there is no evidence that the bucket ever belonged to the table")
+    @Option(
+            names = "--force",
+            description = "proceed even if there is no evidence that the bucket ever belonged to the table")
     boolean force;
 
     private final RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
@@ -185,7 +189,8 @@ final class RepairCommand implements Callable<Integer> {
                 return;
             }
         }
-        throw new IllegalStateException("a file is still damaged. Check the free disk space, and try again in a minute.");
+        throw new IllegalStateException(
+                "a file is still damaged. Check the free disk space, and try again in a minute.");
     }
 
     private int fail(String reason) {

@@ -28,10 +28,12 @@ final class RepairText {
             plan.losses().forEach(loss -> lines.add(INDENT + "lost: " + describe(loss)));
             plan.lostObjects().forEach(key -> lines.add(INDENT + "missing or damaged: object " + key));
             if (!plan.failedErasures().isEmpty()) {
-                lines.add(INDENT + "Warning: some erasures will fail, because their tombstones at the offsets " + plan.failedErasures() + " are lost. Run `tidemark erase` again for their keys.");
+                lines.add(INDENT + "Warning: some erasures will fail, because their tombstones at the offsets "
+                        + plan.failedErasures() + " are lost. Run `tidemark erase` again for their keys.");
             }
             if (!plan.losses().isEmpty() && plan.topic().config().isCompacted()) {
-                lines.add(INDENT + "Warning: the topic is compacted. Keys may be missing, have older values, or" + " reappear after they were deleted.");
+                lines.add(INDENT + "Warning: the topic is compacted. Keys may be missing, have older values, or"
+                        + " reappear after they were deleted.");
             }
         }
         survey.problems().forEach(problem -> lines.add("no repair " + problem));
@@ -70,7 +72,9 @@ final class RepairText {
     }
 
     static String deadline(String owner, Instant start) {
-        return ("The bucket belongs to %s, whose maintenance deletes objects that this table needs." + " Keep that maintenance paused.%nAdopt the bucket, or copy or read this table, within 24" + " hours: before %s.%n")
+        return ("The bucket belongs to %s, whose maintenance deletes objects that this table needs."
+                        + " Keep that maintenance paused.%nAdopt the bucket, or copy or read this table, within 24"
+                        + " hours: before %s.%n")
                 .formatted(owner, start.plus(Duration.ofHours(24)).truncatedTo(ChronoUnit.MINUTES));
     }
 

@@ -40,7 +40,8 @@ final class RescueFile extends OutputStream {
 
     static RescueFile create(Path path) throws IOException {
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandFailure(path + " already exists, and will not be overwritten. Specify a different --output.");
+            throw new CommandFailure(
+                    path + " already exists, and will not be overwritten. Specify a different --output.");
         }
         if (path.getParent() != null && !Files.isDirectory(path.getParent())) {
             throw new CommandFailure("The output cannot be written: there is no directory " + path.getParent() + ".");
@@ -52,7 +53,8 @@ final class RescueFile extends OutputStream {
         // The other run may have given this file its name just now.
         if (!isLocked || Files.exists(path)) {
             channel.close();
-            throw new CommandFailure("Another restore is writing " + draft + ". Wait for it to finish, or specify a different --output.");
+            throw new CommandFailure("Another restore is writing " + draft
+                    + ". Wait for it to finish, or specify a different --output.");
         }
         return new RescueFile(path, draft, channel.truncate(0));
     }

@@ -48,7 +48,10 @@ import picocli.CommandLine.Spec;
         name = "restore",
         description = "restore the log or a single topic to an earlier time, or restore a backup",
         footer = {
-            "On AWS, the command first pauses maintenance for three days, so that old objects stay" + " in the bucket. Without --time, it does nothing else." + " It does not change any live records or delete any table, and it prints the remaining" + " steps. It can be interrupted and run again. See docs/backup-and-restore.md.",
+            "On AWS, the command first pauses maintenance for three days, so that old objects stay"
+                    + " in the bucket. Without --time, it does nothing else."
+                    + " It does not change any live records or delete any table, and it prints the remaining"
+                    + " steps. It can be interrupted and run again. See docs/backup-and-restore.md.",
             "",
             "Examples:",
             "  tidemark restore --table log --bucket log-1234",
@@ -80,10 +83,14 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
-            description = "restore only this topic, by saving the committed records that it had at that time to --output")
+            description =
+                    "restore only this topic, by saving the committed records that it had at that time to --output")
     Optional<String> topic = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "KEY", description = "save only the records with this key, matched as in tidemark read")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "save only the records with this key, matched as in tidemark read")
     Optional<String> key = Optional.empty();
 
     @Option(names = "--output", paramLabel = "FILE", description = "the file to create for the records of --topic")
@@ -163,10 +170,10 @@ final class RestoreCommand implements Callable<Integer> {
     private AwsSettings checkOptions() {
         AwsSettings settings = storage.location()
                 .awsSettings()
-                .orElseThrow(
-                        () -> new ParameterException(
-                                spec.commandLine(),
-                                "specify --table and --bucket. For a data directory, specify" + " --data and --from. See" + " docs/backup-and-restore.md#back-up-a-data-directory"));
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "specify --table and --bucket. For a data directory, specify" + " --data and --from. See"
+                                + " docs/backup-and-restore.md#back-up-a-data-directory"));
         // DynamoDB also takes an ARN. But maintenance obeys only a pause with the name of its table.
         require(settings.table().matches("[\\w.-]{3,255}"), "--table must be a table name, not an ARN");
         require(!resumes || typedTime.isEmpty(), "--resume-maintenance cannot be combined with --time");
@@ -176,7 +183,9 @@ final class RestoreCommand implements Callable<Integer> {
                 "--output is not compressed, so its name must not end with .gz");
         require(key.isEmpty() || topic.isPresent(), "--key needs --topic");
         require(typedTime.isPresent() || (topic.isEmpty() && !givesUp), "--topic and --give-up need --time");
-        require(topic.isEmpty() || !givesUp, "--give-up applies only to a full restore, so it cannot be combined with --topic");
+        require(
+                topic.isEmpty() || !givesUp,
+                "--give-up applies only to a full restore, so it cannot be combined with --topic");
         try {
             topic.ifPresent(TopicName::new);
         } catch (IllegalArgumentException e) {
@@ -234,7 +243,8 @@ final class RestoreCommand implements Callable<Integer> {
                             "waiting",
                             wait == TableRestore.Wait.BACKUP
                                     ? "DynamoDB's backups are about five minutes behind."
-                                    : "DynamoDB is creating " + restore.newTable() + ". This takes anywhere from minutes to hours.");
+                                    : "DynamoDB is creating " + restore.newTable()
+                                            + ". This takes anywhere from minutes to hours.");
                 }
                 Duration waited = Duration.between(start, environment.clock().instant());
                 line.show(() -> "waited %d:%02d ...".formatted(waited.toMinutes(), waited.toSecondsPart()));
@@ -252,7 +262,10 @@ final class RestoreCommand implements Callable<Integer> {
                     removed.map(count -> "removed " + RepairText.count(count, "delete marker"))
                             .orElse("has no versioning, so deleted objects cannot be recovered"));
             if (removed.orElse(0L) > 0) {
-                text.say("", "Erased records may be back. When they are deleted again, bucket_noncurrent_days" + " starts over.");
+                text.say(
+                        "",
+                        "Erased records may be back. When they are deleted again, bucket_noncurrent_days"
+                                + " starts over.");
             }
         }
     }

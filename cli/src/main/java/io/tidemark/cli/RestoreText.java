@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 
 /** Prints the lines of {@code tidemark restore}, and writes commands for the deployment that a user can paste into a shell. */
 record RestoreText(PrintWriter out, PrintWriter err, AwsSettings deployment) {
-    static final String PRODUCERS =
-            "Restart idempotent and transactional Kafka producers, or their writes can fail.";
+    static final String PRODUCERS = "Restart idempotent and transactional Kafka producers, or their writes can fail.";
 
     String table() {
         return deployment.table();

@@ -27,7 +27,9 @@ final class TlsOptions {
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "certificate chain in PEM format. It enables TLS, authentication and ACLs on both" + " ports, and is reloaded when it changes. If there are no users yet, the user admin is" + " created with the password in " + ADMIN_PASSWORD)
+            description = "certificate chain in PEM format. It enables TLS, authentication and ACLs on both"
+                    + " ports, and is reloaded when it changes. If there are no users yet, the user admin is"
+                    + " created with the password in " + ADMIN_PASSWORD)
     Optional<Path> certificate = Optional.empty();
 
     @Option(names = "--tls-key", paramLabel = "FILE", description = "the certificate's private key in PEM format")
@@ -42,7 +44,8 @@ final class TlsOptions {
     @Option(
             names = "--oidc-audience",
             paramLabel = "NAME",
-            description = "the value that a token's aud claim must contain, or that its client_id must equal if" + " it has no aud claim")
+            description = "the value that a token's aud claim must contain, or that its client_id must equal if"
+                    + " it has no aud claim")
     Optional<String> audience = Optional.empty();
 
     @Option(
@@ -60,7 +63,8 @@ final class TlsOptions {
 
     @Option(
             names = "--no-logins",
-            description = "accept connections from other machines without TLS or authentication." + " Anyone who can reach the ports can then read and delete all records")
+            description = "accept connections from other machines without TLS or authentication."
+                    + " Anyone who can reach the ports can then read and delete all records")
     boolean noLogins;
 
     /** @throws ParameterException if the options do not fit together */

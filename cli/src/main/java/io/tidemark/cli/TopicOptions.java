@@ -22,14 +22,14 @@ final class TopicOptions {
             names = "--default-retention",
             paramLabel = "TIME",
             converter = Retention.class,
-            description =
-                    "default retention for new topics, such as 12h, 30d or forever (default:" + " forever). Existing topics are not affected")
+            description = "default retention for new topics, such as 12h, 30d or forever (default:"
+                    + " forever). Existing topics are not affected")
     Optional<Duration> retention = Optional.empty();
 
     @Option(
             names = "--no-auto-create-topics",
-            description =
-                    "do not create a topic automatically when a Kafka client uses an unknown name" + " (on AWS, the server never does)")
+            description = "do not create a topic automatically when a Kafka client uses an unknown name"
+                    + " (on AWS, the server never does)")
     boolean noAutoCreate;
 
     ServerOptions applyTo(ServerOptions options) {

@@ -73,16 +73,23 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     "local", table, "--maintenance-interval", "off", "--port", "8089", "--kafka-port", "9099"));
             file.leftOut().forEach(place -> text.say("", place));
         } else if (file.lines() == 0) {
-            throw new CommandFailure("not restored: the topic " + name + " had no records" + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. " + (key.isPresent() ? "Check the key, or specify" : "Specify") + " an earlier --time. Maintenance is still paused.");
+            throw new CommandFailure("not restored: the topic " + name + " had no records"
+                    + key.map(wanted -> " with the key " + wanted).orElse("") + " at that time. "
+                    + (key.isPresent() ? "Check the key, or specify" : "Specify")
+                    + " an earlier --time. Maintenance is still paused.");
         }
         file.complete();
         text.say("saved", RepairText.count(file.lines(), "record") + " of the topic " + name + " in " + file.path());
         if (key.isEmpty()) {
-            text.say("", "The file also contains keys that were erased since that time." + " Erase them again after loading it.");
+            text.say(
+                    "",
+                    "The file also contains keys that were erased since that time."
+                            + " Erase them again after loading it.");
         }
         printNextSteps(topic, file);
         if (!file.leftOut().isEmpty()) {
-            throw new CommandFailure("The file is missing " + RepairText.count(file.leftOut().size(), "record") + ". See the lines under \"large\".");
+            throw new CommandFailure("The file is missing "
+                    + RepairText.count(file.leftOut().size(), "record") + ". See the lines under \"large\".");
         }
     }
 
@@ -91,7 +98,9 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
         return topics.stream()
                 .filter(topic -> topic.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure("There was no topic " + name + " at that time. If it was already deleted, specify an earlier --time." + NearestName.hint(
+                .orElseThrow(() -> new CommandFailure("There was no topic " + name
+                        + " at that time. If it was already deleted, specify an earlier --time."
+                        + NearestName.hint(
                                 name.value(),
                                 topics.stream()
                                         .map(topic -> topic.name().value())
@@ -108,7 +117,8 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
             }
         });
         if (offsetsOf(log, topic).stream().anyMatch(offsets -> offsets.lastStableOffset() < offsets.highWatermark())) {
-            throw new CommandFailure("An open transaction in the restored table could not be aborted, and would hide" + " records. Run the command again. If that does not help, specify a slightly different --time.");
+            throw new CommandFailure("An open transaction in the restored table could not be aborted, and would hide"
+                    + " records. Run the command again. If that does not help, specify a slightly different --time.");
         }
     }
 
@@ -159,7 +169,8 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
                     "failed",
                     "If objects are missing or damaged, repair the restored table, and run this command again:");
             text.command(text.tidemark("repair", table, "--from-table", live.table(), "--give-up"));
-            throw new CommandFailure("not restored: " + e.getMessage() + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
+            throw new CommandFailure("not restored: " + e.getMessage()
+                    + (file.lines() == 0 ? "" : " The records that could be read are in " + file.draft() + "."));
         } finally {
             lines.send();
         }
@@ -219,7 +230,8 @@ record TopicRescue(LiveDeployment live, String table, RestoreText text, RuntimeE
             text.say("", "It was deleted and created again, with " + partitions + ". Producers write to that topic.");
             text.say(
                     "",
-                    "The following commands use a different name." + " To get the old name back, see docs/reference/recovery.md#single-topic-restore.");
+                    "The following commands use a different name."
+                            + " To get the old name back, see docs/reference/recovery.md#single-topic-restore.");
         }
         String target = withSuffix(topic, "-rescued");
         for (int number = 2; today.containsKey(target); number++) {

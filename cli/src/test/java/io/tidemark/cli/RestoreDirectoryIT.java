@@ -425,7 +425,8 @@ class RestoreDirectoryIT {
             producer.close(Duration.ZERO);
         }
 
-        assertThat(restore(data(), backup()).out()).contains("keep committed offsets that are not in the backup: young.");
+        assertThat(restore(data(), backup()).out())
+                .contains("keep committed offsets that are not in the backup: young.");
 
         try (LocalServer server = start(data());
                 KafkaConsumer<String, String> young = consumer(server, "young")) {
@@ -487,8 +488,7 @@ class RestoreDirectoryIT {
         String out = restore(data(), backup()).out();
 
         assertThat(out)
-                .contains(
-                        "repeats 0 erasures", "idempotent", "#after-the-cutover", "ACLs come from the previous data")
+                .contains("repeats 0 erasures", "idempotent", "#after-the-cutover", "ACLs come from the previous data")
                 .doesNotContain("with their tables");
         String command = "  tidemark restore ";
         String back = out.substring(out.indexOf(command) + command.length()).strip();

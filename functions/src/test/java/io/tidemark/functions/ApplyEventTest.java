@@ -427,7 +427,8 @@ final class ApplyEventTest {
                         "leftovers",
                         "'t':{'subscriptions':{'s':{@,'tries':2}},'queues':{'q':{'start':'latest'}}}",
                         new FaultInjector()))
-                .containsExactly(json("topics.t.subscriptions.s: not declared, and left unchanged: filters [{'key':['k']}]"));
+                .containsExactly(
+                        json("topics.t.subscriptions.s: not declared, and left unchanged: filters [{'key':['k']}]"));
     }
 
     @Test

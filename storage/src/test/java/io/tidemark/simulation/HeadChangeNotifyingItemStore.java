@@ -34,10 +34,11 @@ public final class HeadChangeNotifyingItemStore extends ForwardingItemStore {
         ConditionalWriteResult<Item> outcome = super.update(key, update);
         if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
             Optional<PartitionId> partition = PartitionHead.partitionOf(key);
-            if (partition.isPresent() && applied.item()
-                    .attribute(PartitionHead.SUBSCRIBED_FLAG.attribute())
-                    .filter(PartitionHead.SUBSCRIBED::equals)
-                    .isPresent()) {
+            if (partition.isPresent()
+                    && applied.item()
+                            .attribute(PartitionHead.SUBSCRIBED_FLAG.attribute())
+                            .filter(PartitionHead.SUBSCRIBED::equals)
+                            .isPresent()) {
                 listener.accept(partition.get());
             }
         }

@@ -134,7 +134,8 @@ public final class ApplyPlan {
             try {
                 return errors.isEmpty() ? search.get() : List.of();
             } catch (HttpErrorException e) {
-                errors.add("The search for undeclared resources is incomplete: " + e.problem().message());
+                errors.add("The search for undeclared resources is incomplete: "
+                        + e.problem().message());
                 return List.of();
             }
         });

@@ -108,7 +108,9 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
         if (isNew
                 && start.matches("\\d{4}")
                 && TimestampParser.parse(start + "-01-01").isPresent()) {
-            throw refused("the start " + start + " would be read as epoch milliseconds, which selects all records. For that year, write " + start + "-01.");
+            throw refused("the start " + start
+                    + " would be read as epoch milliseconds, which selects all records. For that year, write " + start
+                    + "-01.");
         }
         return month.isPresent() ? start + "-01" : start;
     }

@@ -52,8 +52,8 @@ final class GroupPlanner {
             }
             earlier.forEachEntry((name, value) -> {
                 if (!value.equals(merged.get(name))) {
-                    throw queue.refused(
-                            "all queues of this group share the setting " + name + ", and another queue declares " + value + ".");
+                    throw queue.refused("all queues of this group share the setting " + name
+                            + ", and another queue declares " + value + ".");
                 }
             });
             declared.put(queue.name(), merged);

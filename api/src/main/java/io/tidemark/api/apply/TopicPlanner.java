@@ -121,8 +121,8 @@ final class TopicPlanner {
 
     private void grow(Entry topic, int partitions, long wanted) {
         if (wanted < partitions) {
-            throw topic.refused(
-                    "it has " + partitions + " partitions, and the number cannot be reduced. Declare that number, or omit it.");
+            throw topic.refused("it has " + partitions
+                    + " partitions, and the number cannot be reduced. Declare that number, or omit it.");
         }
         addJudged(
                 topic,

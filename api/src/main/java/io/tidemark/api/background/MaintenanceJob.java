@@ -134,7 +134,8 @@ public final class MaintenanceJob implements Job {
         if (event.get(DEADLINE) instanceof Number ms) {
             return Instant.ofEpochMilli(ms.longValue());
         }
-        throw new IllegalArgumentException("Only maintenance itself can start a \"helper\". To start a full run, send {}.");
+        throw new IllegalArgumentException(
+                "Only maintenance itself can start a \"helper\". To start a full run, send {}.");
     }
 
     private static Set<MaintenanceStepName> steps(Map<String, Object> event) {

@@ -171,7 +171,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         if (request.isCancelled()) {
             return new Answer.Failed(Optional.empty(), "no response within " + timeout.toSeconds() + " seconds");
         }
-        String error = "the connection was closed without a response; make the function return status 500 when it fails";
+        String error =
+                "the connection was closed without a response; make the function return status 500 when it fails";
         return new Answer.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
     }
 

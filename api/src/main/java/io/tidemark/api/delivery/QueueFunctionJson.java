@@ -44,7 +44,8 @@ public final class QueueFunctionJson {
         Optional<Failure> failure = function.lastFailure();
         Optional<String> lostCalls = function.runs()
                 .filledUntilMs(settings.concurrency(), nowMs)
-                .map(untilMs -> "Invocations without a response use up all of the concurrency until " + Instant.ofEpochMilli(untilMs) + ". Send :resume to release it earlier.");
+                .map(untilMs -> "Invocations without a response use up all of the concurrency until "
+                        + Instant.ofEpochMilli(untilMs) + ". Send :resume to release it earlier.");
         Optional<String> error = failure.map(last ->
                         shown(last.error(), sight) + lostCalls.map(". "::concat).orElse(""))
                 .or(() -> lostCalls);

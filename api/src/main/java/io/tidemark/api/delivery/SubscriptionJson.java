@@ -225,7 +225,9 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 .filter(progress -> progress.state() == State.WAITING)
                 .toList();
         SubscriptionCursor first = waiting.get(0).cursor();
-        return (waiting.size() > 1 ? waiting.size() + " partitions wait. " : "") + "Partition " + waiting.get(0).partition() + " is blocked at offset " + first.next() + ": " + shown(first.attempts().lastError());
+        return (waiting.size() > 1 ? waiting.size() + " partitions wait. " : "") + "Partition "
+                + waiting.get(0).partition() + " is blocked at offset " + first.next() + ": "
+                + shown(first.attempts().lastError());
     }
 
     private String shown(String text) {

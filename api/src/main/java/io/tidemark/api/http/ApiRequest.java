@@ -77,7 +77,8 @@ public record ApiRequest(
         return header(name)
                 .map(value -> NumberParser.parse(value, min, max)
                         .orElseThrow(() -> HttpErrorException.badRequest(
-                                "The header " + name + " is \"" + ErrorTextShortener.text(value) + "\", but must be a whole number from " + min + " to " + max + ".")));
+                                "The header " + name + " is \"" + ErrorTextShortener.text(value)
+                                        + "\", but must be a whole number from " + min + " to " + max + ".")));
     }
 
     /**

@@ -64,8 +64,8 @@ final class ApiRequestReader {
                 .filter(type -> type != MediaType.EVENTS)
                 .toList();
         return AcceptHeader.choose(accept, offers)
-                .orElseThrow(() ->
-                        new HttpErrorException(new HttpError(40600, "The response is only available as " + names(offers) + ".")));
+                .orElseThrow(() -> new HttpErrorException(
+                        new HttpError(40600, "The response is only available as " + names(offers) + ".")));
     }
 
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {

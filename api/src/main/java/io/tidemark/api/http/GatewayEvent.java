@@ -33,7 +33,8 @@ public record GatewayEvent(
             if (owner != function) {
                 match = new RouteMatch.Missing(new HttpError(
                         40404,
-                        "The function " + function.handlerName() + " does not serve this path. Call the function " + owner.handlerName() + "."));
+                        "The function " + function.handlerName() + " does not serve this path. Call the function "
+                                + owner.handlerName() + "."));
             }
         }
         String query = isFromLocalStack() ? rawQueryString.replace("+", "%20") : rawQueryString;

@@ -165,7 +165,10 @@ public final class HttpApi {
                 yield HttpErrorConverter.problem(new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice()));
             }
             default -> {
-                LOG.log(Level.ERROR, "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(), failure);
+                LOG.log(
+                        Level.ERROR,
+                        "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(),
+                        failure);
                 yield new HttpError(50000, "Unexpected error. It was logged with request id " + head.id() + ".");
             }
         };
@@ -181,7 +184,8 @@ public final class HttpApi {
         if (!isServerOnly && !GatewayResponse.fits(reply)) {
             throw new HttpErrorException(new HttpError(
                     50001,
-                    "The response is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES + " bytes. Request less data."));
+                    "The response is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES
+                            + " bytes. Request less data."));
         }
         return reply;
     }

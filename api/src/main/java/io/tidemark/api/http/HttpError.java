@@ -32,7 +32,9 @@ public record HttpError(
 
     public static final HttpError BODY_TOO_LARGE = new HttpError(
             41300,
-            "The body is too large: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes of text or " + HttpLimits.MAX_BINARY_BYTES + " bytes of binary data. Send the records in several requests, or as a compressed Kafka"
+            "The body is too large: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes of text or "
+                    + HttpLimits.MAX_BINARY_BYTES
+                    + " bytes of binary data. Send the records in several requests, or as a compressed Kafka"
                     + " record batch. To write a single larger record, use a Kafka client with a server's Kafka API.");
 
     public HttpError {

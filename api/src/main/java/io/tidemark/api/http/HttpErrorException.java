@@ -77,7 +77,8 @@ public final class HttpErrorException extends RuntimeException {
 
     public static HttpErrorException decimalMarkNeeded(String field, String value) {
         return badRequest(
-                "The meaning of \"" + value + "\" in " + field + " depends on the decimal separator. Set decimal_mark to point for numbers such as"
+                "The meaning of \"" + value + "\" in " + field
+                        + " depends on the decimal separator. Set decimal_mark to point for numbers such as"
                         + " 1,200.5, or to comma for 1.200,5.",
                 ErrorDetails.ofField(ErrorName.DECIMAL_MARK_NEEDED, field, Optional.of(value)));
     }

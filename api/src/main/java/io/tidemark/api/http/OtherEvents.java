@@ -42,7 +42,8 @@ public final class OtherEvents {
         if (event.hasNonNull("httpMethod") || hasNoData(event)) {
             return NO_METHOD.toReply();
         }
-        throw new IllegalArgumentException("The function " + function.handlerName() + " accepts only HTTP requests, in API Gateway's payload format 2.0, so this event was not"
+        throw new IllegalArgumentException("The function " + function.handlerName()
+                + " accepts only HTTP requests, in API Gateway's payload format 2.0, so this event was not"
                 + " stored. Configure its source to POST each record to /v3/clusters/ID/topics/TOPIC/values"
                 + " of the API, or to invoke your own function that writes with a client. docs/sources.md shows both.");
     }

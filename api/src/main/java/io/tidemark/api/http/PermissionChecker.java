@@ -53,9 +53,12 @@ public record PermissionChecker(Caller caller) {
 
     public void requireWriteOnSomeTopic() {
         if (!caller.permissions().allowsAny(AclOperation.WRITE, ResourceType.TOPIC)) {
-            throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
-                    KafkaError.TOPIC_AUTHORIZATION_FAILED,
-                    "The user " + caller.name() + " needs the WRITE permission on at least one topic. An admin can grant it with an ACL.")));
+            throw new HttpErrorException(
+                    HttpErrorConverter.problem(
+                            new KafkaErrorDetails(
+                                    KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                                    "The user " + caller.name()
+                                            + " needs the WRITE permission on at least one topic. An admin can grant it with an ACL.")));
         }
     }
 
@@ -92,6 +95,7 @@ public record PermissionChecker(Caller caller) {
                 : type.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " \"" + ErrorTextShortener.text(name) + "\"";
         return new KafkaErrorDetails(
                 error,
-                "The user " + caller.name() + " does not have the " + operation + " permission on the " + resource + ". An admin can grant it with an ACL.");
+                "The user " + caller.name() + " does not have the " + operation + " permission on the " + resource
+                        + ". An admin can grant it with an ACL.");
     }
 }

@@ -160,7 +160,8 @@ public final class QueryParameters {
         return text(name).stream()
                 .flatMap(list -> Arrays.stream(list.split(",", -1))
                         .map(value -> NumberParser.parse(value.strip(), 0, Integer.MAX_VALUE)
-                                .orElseThrow(() -> wrong(name, list, "a comma-separated list of numbers, such as 0,2,5"))))
+                                .orElseThrow(
+                                        () -> wrong(name, list, "a comma-separated list of numbers, such as 0,2,5"))))
                 .map(Long::intValue)
                 .toList();
     }

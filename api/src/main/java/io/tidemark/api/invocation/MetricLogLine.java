@@ -96,8 +96,8 @@ public record MetricLogLine(
                 if (!(isEssentialOnly && ROUTINE.contains(metric))) {
                     metric.unit()
                             .ifPresent(unit -> metrics.addObject()
-                            .put("Name", metric.fieldName())
-                            .put("Unit", unit.text()));
+                                    .put("Name", metric.fieldName())
+                                    .put("Unit", unit.text()));
                 }
             }
         }

@@ -29,7 +29,11 @@ public final class Consents {
     /** Returns the error for a request that lacks these confirmations. */
     public static HttpErrorException refusal(List<Need> unconfirmed) {
 
-        String message = unconfirmed.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add " + unconfirmed.stream().map(need -> need.allow().word()).distinct().collect(Collectors.joining(" and ")) + " to the list \"allow\".";
+        String message = unconfirmed.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add "
+                + unconfirmed.stream()
+                        .map(need -> need.allow().word())
+                        .distinct()
+                        .collect(Collectors.joining(" and ")) + " to the list \"allow\".";
         return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(unconfirmed)));
     }
 }

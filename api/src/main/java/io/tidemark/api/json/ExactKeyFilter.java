@@ -17,7 +17,8 @@ public final class ExactKeyFilter {
             try {
                 key = Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw parameters.invalid("exact_key", "is not valid base64. For example, the key tea is encoded as dGVh");
+                throw parameters.invalid(
+                        "exact_key", "is not valid base64. For example, the key tea is encoded as dGVh");
             }
             if (key.length > KeyFilter.MAX_KEY_BYTES) {
                 throw parameters.invalid("exact_key", "can have at most " + KeyFilter.MAX_KEY_BYTES + " bytes");

@@ -60,7 +60,8 @@ public record IdempotenceAndTransactionFields(
         }
         Optional<String> key = request.header(IDEMPOTENCY_KEY_HEADER);
         if (key.isPresent() && producer.isPresent()) {
-            throw HttpErrorException.badRequest("Specify either the header " + IDEMPOTENCY_KEY_HEADER + " or a producer id, not both: each of them makes the request idempotent.");
+            throw HttpErrorException.badRequest("Specify either the header " + IDEMPOTENCY_KEY_HEADER
+                    + " or a producer id, not both: each of them makes the request idempotent.");
         }
         if (key.filter(text -> text.isEmpty() || text.length() > IdempotencyKey.MAX_LENGTH)
                 .isPresent()) {
@@ -95,9 +96,8 @@ public record IdempotenceAndTransactionFields(
             return Optional.empty();
         }
         if (id.isEmpty() || epoch.isEmpty() || sequence.isEmpty()) {
-            throw HttpErrorException.badRequest(
-                    "producer_id, producer_epoch and base_sequence must be used together."
-                            + " Specify all three, or none.");
+            throw HttpErrorException.badRequest("producer_id, producer_epoch and base_sequence must be used together."
+                    + " Specify all three, or none.");
         }
         if (id.get() == NONE) {
             return Optional.empty();
@@ -142,7 +142,8 @@ public record IdempotenceAndTransactionFields(
 
     private static <T> Optional<T> either(Optional<T> first, Optional<T> second, String firstName, String secondName) {
         if (first.isPresent() && second.isPresent()) {
-            throw HttpErrorException.badRequest("Specify either the " + firstName + " or the " + secondName + ", not both.");
+            throw HttpErrorException.badRequest(
+                    "Specify either the " + firstName + " or the " + secondName + ", not both.");
         }
         return first.or(() -> second);
     }

@@ -49,7 +49,8 @@ public final class KeyFilter implements RecordFilter {
     public static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         Optional<String> key = parameters.formText("key");
         if (Bytes.utf8(key.orElse("")).size() > MAX_KEY_BYTES) {
-            throw parameters.invalid("key", "can have at most " + MAX_KEY_BYTES + " bytes. Use search to find a part of the key");
+            throw parameters.invalid(
+                    "key", "can have at most " + MAX_KEY_BYTES + " bytes. Use search to find a part of the key");
         }
         return key.map(typed -> new KeyFilter(typed, schemas));
     }

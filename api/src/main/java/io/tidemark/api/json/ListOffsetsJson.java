@@ -55,7 +55,8 @@ public final class ListOffsetsJson {
                     .or(() -> topicOfPath)
                     .orElseThrow(() -> invalid("partitions", entries.size(), "topic_name", "is missing"));
             if (!topicOfPath.orElse(topicName).equals(topicName)) {
-                throw invalid("partitions", entries.size(), "topic_name", "differs from the topic in the path. Omit it");
+                throw invalid(
+                        "partitions", entries.size(), "topic_name", "differs from the topic in the path. Omit it");
             }
             long timestamp = TimestampParser.requireMillis(asked.timestamp());
             entries.add(new ParsedOffsetQuery(

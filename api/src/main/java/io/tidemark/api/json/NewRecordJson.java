@@ -63,7 +63,8 @@ public record NewRecordJson(
         return IntStream.range(0, headers.size())
                 .filter(i -> !headers.get(i).hasNonNull("text")
                         && isText(headers.get(i).path("value").asText("")))
-                .mapToObj(i -> "The value of headers[" + i + "] looks like text, but was decoded as base64. To send text, use the field \"text\".")
+                .mapToObj(i -> "The value of headers[" + i
+                        + "] looks like text, but was decoded as base64. To send text, use the field \"text\".")
                 .findFirst();
     }
 

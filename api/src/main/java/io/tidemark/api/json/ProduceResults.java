@@ -115,7 +115,9 @@ public final class ProduceResults {
         long stored = storedCount();
         // Any other status would invite the sender to store these records a second time.
         if (cause.isPresent() && stored > 0 && !isIdempotent) {
-            return Optional.of(HttpErrorConverter.outcomeUnknown("The request failed after it stored " + stored + " of its records, so a retry would store those twice. " + cause.get().message()));
+            return Optional.of(HttpErrorConverter.outcomeUnknown("The request failed after it stored " + stored
+                    + " of its records, so a retry would store those twice. "
+                    + cause.get().message()));
         }
         return cause;
     }

@@ -74,7 +74,8 @@ public final class RecordSearch implements RecordFilter {
                 throw parameters.invalid(name, "is empty. To read without it, omit it");
             }
             if (Bytes.utf8(parameters.text(name).orElse("")).size() > MAX_TEXT_BYTES) {
-                throw parameters.invalid(name, "can have at most " + MAX_TEXT_BYTES + " bytes. Search for a shorter string");
+                throw parameters.invalid(
+                        name, "can have at most " + MAX_TEXT_BYTES + " bytes. Search for a shorter string");
             }
         }
         // The slowest comes last, and so sees the fewest records.

@@ -48,7 +48,8 @@ public record SchemaChoice(
                         .filter(Optional::isPresent)
                         .count()
                 > 1) {
-            throw fields.invalid("schema,", "schema_id and schema_version are mutually exclusive. Specify only one of them");
+            throw fields.invalid(
+                    "schema,", "schema_id and schema_version are mutually exclusive. Specify only one of them");
         }
         if (type.isEmpty() && choice.text.isPresent()) {
             throw fields.invalid("type", "is missing: a schema needs AVRO, JSONSCHEMA or PROTOBUF");

@@ -54,7 +54,8 @@ public final class TimestampParser {
     public static long requireMillis(long timestamp) {
         if (timestamp >= FIRST_SECONDS && timestamp < END_OF_SECONDS) {
             throw HttpErrorException.badRequest(
-                    "The time " + timestamp + " looks like seconds. Use milliseconds, such as " + timestamp + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
+                    "The time " + timestamp + " looks like seconds. Use milliseconds, such as " + timestamp
+                            + "000. If you really mean a time before 1974, write it in RFC 3339 format.");
         }
         doubt(Long.toString(timestamp)).ifPresent(doubt -> {
             throw HttpErrorException.badRequest(doubt);
@@ -111,7 +112,8 @@ public final class TimestampParser {
             long micros = isNanos ? number / 1_000 : number;
             return micros < FIRST_MICROS || micros >= END_OF_MICROS
                     ? Optional.empty()
-                    : Optional.of("The time " + text + " looks like " + (isNanos ? "nanoseconds" : "microseconds") + ". Use milliseconds, such as " + micros / 1_000 + ".");
+                    : Optional.of("The time " + text + " looks like " + (isNanos ? "nanoseconds" : "microseconds")
+                            + ". Use milliseconds, such as " + micros / 1_000 + ".");
         });
     }
 
@@ -142,8 +144,8 @@ public final class TimestampParser {
             String offset = parts.group("offset");
             Optional<ZoneId> meant = offset == null ? zone : Optional.of(ZoneId.of(offset.toUpperCase(Locale.ROOT)));
             if (meant.isPresent() && meant.get().getRules().getTransition(time) != null) {
-                throw HttpErrorException.badRequest(
-                        "In the time zone " + meant.get() + ", the time " + text + " is skipped or occurs twice. Add its UTC offset.");
+                throw HttpErrorException.badRequest("In the time zone " + meant.get() + ", the time " + text
+                        + " is skipped or occurs twice. Add its UTC offset.");
             }
             return meant.map(in -> time.atZone(in).toInstant().toEpochMilli()).filter(millis -> millis >= 0);
         } catch (NumberFormatException | DateTimeException e) {

@@ -66,8 +66,7 @@ public final class TopicRequestJson {
                         ASSIGNMENTS,
                         i,
                         "broker_ids",
-                        "must list whole numbers: at least one, and the same number of them for"
-                                + " each partition");
+                        "must list whole numbers: at least one, and the same number of them for" + " each partition");
             }
         }
         return replicas;

@@ -95,25 +95,33 @@ public final class WriteConditionJson {
         HttpError error = switch (unmet.reason()) {
             case CHANGED ->
                 new HttpError(
-                        41200, lead + " has a newer record at offset " + offset + ". Read the new records, and retry the write if it still applies.");
+                        41200,
+                        lead + " has a newer record at offset " + offset
+                                + ". Read the new records, and retry the write if it still applies.");
             case OPEN_TRANSACTION ->
                 temporary(
                         50301,
-                        lead + " has a record at offset " + offset + " that is held back by an open transaction. Send the same request again.",
+                        lead + " has a record at offset " + offset
+                                + " that is held back by an open transaction. Send the same request again.",
                         Optional.empty());
             case UNFINISHED ->
                 new HttpError(
                         40901,
-                        lead + " has too many newer records to check in one request. No record below offset " + offset + " conflicts. Send the same entries with that offset.");
+                        lead + " has too many newer records to check in one request. No record below offset " + offset
+                                + " conflicts. Send the same entries with that offset.");
             case ABOVE_END ->
-                new HttpError(41601, lead + " ends at offset " + offset + ", which is below the condition's offset. Read again.");
+                new HttpError(
+                        41601,
+                        lead + " ends at offset " + offset + ", which is below the condition's offset. Read again.");
             case DROPPED ->
                 new HttpError(41601, lead + " was restored to a time before the condition's offset. Read again.");
             case DELETED ->
                 new HttpError(
                         41602,
-                        lead + " begins at offset " + offset + ", which is above the condition's offset, so the deleted records cannot be"
-                                + " checked. Read again. To ignore them, use that offset: --if-end " + offset + " in the CLI, and " + (offset - 1) + " in a client.");
+                        lead + " begins at offset " + offset
+                                + ", which is above the condition's offset, so the deleted records cannot be"
+                                + " checked. Read again. To ignore them, use that offset: --if-end " + offset
+                                + " in the CLI, and " + (offset - 1) + " in a client.");
         };
         return ApiReply.json(error.status(), error.toProblem().at(Optional.of(unmet.partition()), offset))
                 .with(error.headers());

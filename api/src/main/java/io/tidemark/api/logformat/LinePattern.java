@@ -63,7 +63,8 @@ final class LinePattern implements LogFormat {
         int end = pattern.indexOf('>', bracket);
         String name = pattern.substring(bracket + 1, Math.max(bracket + 1, end));
         if (!name.matches("[^\\s<\\\\*]*[^\\s<\\\\*.]|\\*json|\\*logfmt")) {
-            throw new IllegalArgumentException("the < at position " + (bracket + 1) + " of the pattern does not start a placeholder, such as <name>, <_>, <*json> or"
+            throw new IllegalArgumentException("the < at position " + (bracket + 1)
+                    + " of the pattern does not start a placeholder, such as <name>, <_>, <*json> or"
                     + " <*logfmt>. Write \\< for the character itself");
         }
         return name;

@@ -16,7 +16,8 @@ import java.util.Optional;
 /** The log records of an OTLP request. Each becomes one JSON object, with a copy of its resource and its scope. */
 public final class OtlpRequest {
     /** Why {@link #rejectedCount} records cannot be stored. */
-    public static final String REJECTION = "A log record can have at most " + OtlpValues.MAX_VALUES + " keys and values, nested at most " + OtlpValues.MAX_DEPTH + " levels deep.";
+    public static final String REJECTION = "A log record can have at most " + OtlpValues.MAX_VALUES
+            + " keys and values, nested at most " + OtlpValues.MAX_DEPTH + " levels deep.";
 
     private static final Bytes OPEN = Bytes.utf8("{");
     private static final Bytes COMMA = Bytes.utf8(",");

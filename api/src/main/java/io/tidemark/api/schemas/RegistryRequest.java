@@ -53,7 +53,8 @@ record RegistryRequest(ApiRequest request) {
             return SchemaDefinition.LATEST;
         }
         return positive(text)
-                .orElseThrow(() -> SchemaError.BAD_VERSION.exception("The version is " + SchemaException.quoted(text) + ", but must be a number from 1 to " + Integer.MAX_VALUE + ", or \"latest\"."));
+                .orElseThrow(() -> SchemaError.BAD_VERSION.exception("The version is " + SchemaException.quoted(text)
+                        + ", but must be a number from 1 to " + Integer.MAX_VALUE + ", or \"latest\"."));
     }
 
     static Optional<Integer> positive(String text) {
@@ -102,7 +103,8 @@ record RegistryRequest(ApiRequest request) {
         }
         for (String field : RULE_SETS) {
             if (body.path(field).valueStream().anyMatch(rules -> !rules.isEmpty())) {
-                throw SchemaError.RULE_SET.exception("The field " + field + " has rules, but this registry does not support rule sets or field encryption."
+                throw SchemaError.RULE_SET.exception("The field " + field
+                        + " has rules, but this registry does not support rule sets or field encryption."
                         + " Nothing was stored.");
             }
         }
@@ -118,6 +120,8 @@ record RegistryRequest(ApiRequest request) {
         return Optional.of(EnumSet.allOf(choices).stream()
                 .filter(choice -> choice.name().equalsIgnoreCase(given))
                 .findFirst()
-                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(given) + ", but must be one of " + EnumSet.allOf(choices).stream().map(Enum::name).collect(joining(", ")) + ".")));
+                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(given)
+                        + ", but must be one of "
+                        + EnumSet.allOf(choices).stream().map(Enum::name).collect(joining(", ")) + ".")));
     }
 }

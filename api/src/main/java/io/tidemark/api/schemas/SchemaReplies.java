@@ -78,8 +78,9 @@ record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
             Bytes entry = Bytes.utf8((list.size() > 1 ? "," : "") + StrictJsonMapper.text(toJson.apply(wanted.next())));
             sizeBytes += GatewayResponse.sizeOf(entry);
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES) {
-                throw SchemaError.TOO_LARGE.exception("The list is too large for one response. Request a part of it with the parameters"
-                        + " offset and limit.");
+                throw SchemaError.TOO_LARGE.exception(
+                        "The list is too large for one response. Request a part of it with the parameters"
+                                + " offset and limit.");
             }
             list.writeBytes(entry.toByteArray());
         }

@@ -43,7 +43,8 @@ final class SchemaRequestJson {
             return Optional.empty();
         }
         return Optional.of(RegistryRequest.positive(text)
-                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(text) + ", but must be a number from 1 to " + Integer.MAX_VALUE + ".")));
+                .orElseThrow(() -> ifWrong.exception("The field " + field + " is " + SchemaException.quoted(text)
+                        + ", but must be a number from 1 to " + Integer.MAX_VALUE + ".")));
     }
 
     private static Optional<UUID> guid(JsonNode body) {

@@ -55,9 +55,9 @@ record SettingsRoutes(SubjectSettings settings) {
         JsonNode body = request.body();
         for (String setting : REFUSED) {
             if (asksForSomething(body.path(setting))) {
-                throw SchemaError.NOT_PERMITTED.exception(
-                        "This registry does not support the setting " + setting + ". Nothing was stored. Omit it, and register each schema in its subject,"
-                                + " with its metadata.");
+                throw SchemaError.NOT_PERMITTED.exception("This registry does not support the setting " + setting
+                        + ". Nothing was stored. Omit it, and register each schema in its subject,"
+                        + " with its metadata.");
             }
         }
         Optional<Level> level = RegistryRequest.choice(body, "compatibility", Level.class, SchemaError.BAD_LEVEL)

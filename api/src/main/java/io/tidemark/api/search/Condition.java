@@ -94,7 +94,8 @@ public record Condition(String path, String operator, String typed) {
         Condition condition =
                 new Condition(textOf(name), operator, typed.group(3).strip());
         if (!name.startsWith("\"") && INDEX.matcher(name).find()) {
-            throw new IllegalArgumentException(name + " has an array index. Remove it: a condition matches any element of an array");
+            throw new IllegalArgumentException(
+                    name + " has an array index. Remove it: a condition matches any element of an array");
         }
         if (condition.operator().matches("[<>]=?")
                 && !condition.value().isNumber()
@@ -118,16 +119,19 @@ public record Condition(String path, String operator, String typed) {
             rest = MEDIA_PARAMETER.matcher(rest).replaceAll("");
         }
         if (LOOKS_LIKE_SYNTAX.matcher(rest).matches()) {
-            throw new IllegalArgumentException(with(operator, typed) + " is ambiguous. As written, the value is " + typed
-                    + ". Put \"and\" or \"or\" between conditions, use one of = != < <= > >= in each, and enclose values"
-                    + " only in double quotes. If you mean this text, write " + literal);
+            throw new IllegalArgumentException(
+                    with(operator, typed) + " is ambiguous. As written, the value is " + typed
+                            + ". Put \"and\" or \"or\" between conditions, use one of = != < <= > >= in each, and enclose values"
+                            + " only in double quotes. If you mean this text, write " + literal);
         }
         Matcher joint = AND_OR.matcher(typed);
         if (joint.find()) {
             // "Not Oslo or Bergen" means neither of them.
             String each = joint.replaceAll(word -> Matcher.quoteReplacement(
                     " " + (operator.equals("!=") ? "and" : word.group(1)) + " " + with(operator, "")));
-            throw new IllegalArgumentException(with(operator, typed) + " is ambiguous. For several values, " + (isKey() ? "read once for each key" : "write " + with(operator, each)) + ". For one value, write " + literal + (isLast ? "" : ". A name with \"and\" or \"or\" needs double quotes too"));
+            throw new IllegalArgumentException(with(operator, typed) + " is ambiguous. For several values, "
+                    + (isKey() ? "read once for each key" : "write " + with(operator, each)) + ". For one value, write "
+                    + literal + (isLast ? "" : ". A name with \"and\" or \"or\" needs double quotes too"));
         }
     }
 

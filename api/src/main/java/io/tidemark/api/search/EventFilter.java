@@ -40,7 +40,8 @@ public final class EventFilter implements RecordFilter {
     private static ResultOrError<CompiledPatterns> compile(List<String> patterns) {
         return CompiledPatterns.of(patterns)
                 .then(compiled -> compiled.any().compares()
-                        ? CompiledPatterns.refused("Only reads support the operator compare. In a subscription, use numeric.")
+                        ? CompiledPatterns.refused(
+                                "Only reads support the operator compare. In a subscription, use numeric.")
                         : ResultOrError.of(compiled));
     }
 

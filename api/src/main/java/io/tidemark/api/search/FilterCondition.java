@@ -315,9 +315,8 @@ sealed interface FilterCondition {
                 ? 0
                 : machine.evaluateComplexity(new MachineComplexityEvaluator(Leaf.MAX_WILDCARD_STATES + 1));
         if (states > Leaf.MAX_WILDCARD_STATES) {
-            throw new IllegalArgumentException(
-                    "its wildcards are too complex: use fewer asterisks, and fewer repeated"
-                            + " characters after them");
+            throw new IllegalArgumentException("its wildcards are too complex: use fewer asterisks, and fewer repeated"
+                    + " characters after them");
         }
         return states;
     }

@@ -23,15 +23,13 @@ public record Where(
     /** @throws IllegalArgumentException if the parts do not go together */
     public void check(boolean hasDecimalComma) {
         if (ignoresCase && conditions().anyMatch(Condition::needsCase)) {
-            throw new IllegalArgumentException(
-                    "a case-insensitive search does not support != or key=."
-                            + " Use a case-sensitive search, and list each spelling");
+            throw new IllegalArgumentException("a case-insensitive search does not support != or key=."
+                    + " Use a case-sensitive search, and list each spelling");
         }
         if (hasDecimalComma
                 && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
-            throw new IllegalArgumentException(
-                    "in a condition, a point is always the decimal separator."
-                            + " Write thousands as 1200, and a fraction as 1.2 or 1.2000");
+            throw new IllegalArgumentException("in a condition, a point is always the decimal separator."
+                    + " Write thousands as 1200, and a fraction as 1.2 or 1.2000");
         }
         // Each lower bound is combined with each upper bound, and each pattern is nested in the next, so the size grows
         // quickly.

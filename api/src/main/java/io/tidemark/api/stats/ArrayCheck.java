@@ -44,8 +44,12 @@ final class ArrayCheck {
                 _ -> namedPaths.stream()
                         .filter(path -> (path + ".").startsWith(array + "."))
                         .findFirst());
-        return conflict.map(path -> HttpErrorException.badRequest("Cannot aggregate " + name + " with a condition or a group on " + Condition.nameOf(path) + ": " + Condition.nameOf(array) + " has several elements in the record at offset " + record.offset() + " of partition " + partition + ". Conditions and groups apply to whole records, so the result would include all elements."
-                + " To aggregate by element, write each element as a separate record.")
+        return conflict.map(path -> HttpErrorException.badRequest(
+                        "Cannot aggregate " + name + " with a condition or a group on " + Condition.nameOf(path) + ": "
+                                + Condition.nameOf(array) + " has several elements in the record at offset "
+                                + record.offset() + " of partition " + partition
+                                + ". Conditions and groups apply to whole records, so the result would include all elements."
+                                + " To aggregate by element, write each element as a separate record.")
                 .named(ErrorName.AMBIGUOUS_ARRAY));
     }
 }

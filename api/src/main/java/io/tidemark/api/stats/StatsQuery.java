@@ -63,8 +63,9 @@ public record StatsQuery(
     /** Checks for {@code results} before unknown fields, because an older CLI blames the API for an unknown field. */
     public static JsonFieldReader reader(JsonNode stats) {
         if (stats.isObject() && !stats.hasNonNull("results")) {
-            throw HttpErrorException.badRequest("stats: results is missing. Specify a list such as [{\"sum\":\"ms\"}], or [] for only"
-                    + " the counts. A client or CLI before 0.13.0 must be upgraded.");
+            throw HttpErrorException.badRequest(
+                    "stats: results is missing. Specify a list such as [{\"sum\":\"ms\"}], or [] for only"
+                            + " the counts. A client or CLI before 0.13.0 must be upgraded.");
         }
         return JsonFieldReader.of("stats", stats, FIELDS);
     }
@@ -90,7 +91,8 @@ public record StatsQuery(
                 stats.number("digits", 1, MAX_DIGITS).map(Long::intValue));
         for (Kind kind : Kind.values()) {
             if (query.results.stream().filter(result -> result.kind() == kind).count() > MAX_FIELDS) {
-                throw stats.invalid("results", "can have at most " + MAX_FIELDS + " entries of the kind " + kind.inJson());
+                throw stats.invalid(
+                        "results", "can have at most " + MAX_FIELDS + " entries of the kind " + kind.inJson());
             }
         }
         if (query.digits.isPresent()

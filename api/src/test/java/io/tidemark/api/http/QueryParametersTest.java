@@ -60,7 +60,8 @@ class QueryParametersTest {
     @Test
     void errorForInvalidQueryParameterListsTheAllowedValues() {
         QueryParameters query = QueryParameters.parse("n=c", ALLOWED);
-        assertThatThrownBy(() -> query.choice("n", Map.of("b", 2, "a", 1))).hasMessageContaining("must be one of a, b.");
+        assertThatThrownBy(() -> query.choice("n", Map.of("b", 2, "a", 1)))
+                .hasMessageContaining("must be one of a, b.");
     }
 
     @Test

@@ -120,7 +120,11 @@ abstract class ErasureRoutesTest {
         post("/configs:alter", "{'data':[{'name':'tidemark.table.enable','value':'true'}]}");
         TableRegistry tables = api.tidemark().tables();
         StoredTable table = tables.jobs().get(0).table();
-        assertRefused(post("/keys:erase", body), 400, "not been processed yet by a run that supports erasure", "tables.s3_key");
+        assertRefused(
+                post("/keys:erase", body),
+                400,
+                "not been processed yet by a run that supports erasure",
+                "tables.s3_key");
         tables.report(table, table.progress().withError("Glue has denied it"));
         assertRefused(post("/keys:erase", body), 400, "Glue has denied it");
         tables.report(table, table.progress().with(Optional.empty(), Optional.empty(), 0, Optional.of("The tag x")));

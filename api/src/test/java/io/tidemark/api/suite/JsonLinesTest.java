@@ -172,7 +172,8 @@ abstract class JsonLinesTest {
         HttpAnswer refused = send("", "{}\n\n".repeat(100) + "x".repeat(200) + "\n{}");
 
         assertThat(refused.status()).isEqualTo(413);
-        assertThat(refused.json().path("message").asText()).startsWith("The whole request was rejected because of line 201");
+        assertThat(refused.json().path("message").asText())
+                .startsWith("The whole request was rejected because of line 201");
         assertThat(logs.records()).isEmpty();
     }
 

@@ -20,7 +20,10 @@ import org.apache.kafka.common.errors.ApiException;
 
 /** Chooses where a command finds users and ACLs: at a server if one is named, and otherwise in the stored data. */
 record AccessTarget(StorageOptions storage, ConnectionOptions connection) {
-    static final String HELP = "With --data or --table, the command works directly on the stored data, without" + " authentication. With --url or --user, it calls a running server." + " Use that form while a server is running, because the server locks its data directory." + " With none of these options and no TIDEMARK_URL, the command opens the default data directory.";
+    static final String HELP = "With --data or --table, the command works directly on the stored data, without"
+            + " authentication. With --url or --user, it calls a running server."
+            + " Use that form while a server is running, because the server locks its data directory."
+            + " With none of these options and no TIDEMARK_URL, the command opens the default data directory.";
 
     /** What a command may do to a data directory. */
     enum Use {
@@ -31,7 +34,8 @@ record AccessTarget(StorageOptions storage, ConnectionOptions connection) {
 
     void run(Use use, Consumer<UsersAndAcls> work) {
         if (storage.isGiven() && connection.isGiven()) {
-            throw new CommandFailure("Specify either the stored data with --data or --table, or a server with --url and --user.");
+            throw new CommandFailure(
+                    "Specify either the stored data with --data or --table, or a server with --url and --user.");
         }
         try {
             if (!storage.isGiven() && connection.namesAServer()) {
@@ -68,7 +72,9 @@ record AccessTarget(StorageOptions storage, ConnectionOptions connection) {
         } catch (StartupException e) {
             String problem = String.valueOf(e.getMessage());
             throw new CommandFailure(
-                    problem.contains("in use") ? problem + ", or connect to that server with --url and --user" : problem);
+                    problem.contains("in use")
+                            ? problem + ", or connect to that server with --url and --user"
+                            : problem);
         }
     }
 }

@@ -11,7 +11,8 @@ final class AclOptions {
             names = "--allow",
             paramLabel = "OPERATION",
             split = ",",
-            description = "operations to allow, separated by commas: read, write, create, delete, alter," + " describe, describe-configs, alter-configs, idempotent-write or all")
+            description = "operations to allow, separated by commas: read, write, create, delete, alter,"
+                    + " describe, describe-configs, alter-configs, idempotent-write or all")
     List<String> allowed = new ArrayList<>();
 
     @Option(
@@ -30,7 +31,10 @@ final class AclOptions {
     @Option(names = "--group", paramLabel = "NAME", description = "a consumer group, in the same form as --topic")
     List<String> groups = new ArrayList<>();
 
-    @Option(names = "--transactional-id", paramLabel = "NAME", description = "a transactional id, in the same form as --topic")
+    @Option(
+            names = "--transactional-id",
+            paramLabel = "NAME",
+            description = "a transactional id, in the same form as --topic")
     List<String> transactionalIds = new ArrayList<>();
 
     @Option(names = "--cluster", description = "the cluster: users, ACLs, metrics and subscriptions")

@@ -58,15 +58,16 @@ record AclSelection(
         boolean isPrefix = name.length() > 1 && name.endsWith("*");
         String text = isPrefix ? name.substring(0, name.length() - 1) : name;
         if (type == ResourceType.TOPIC && !name.equals("*") && !text.matches("[\\w.-]+")) {
-            throw new CommandFailure("No topic can match " + name + ". Specify one name, or a prefix that ends with *.");
+            throw new CommandFailure(
+                    "No topic can match " + name + ". Specify one name, or a prefix that ends with *.");
         }
         return new ResourcePattern(type, text, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
     }
 
     private static String address(String text) {
         return AclHosts.spelled(text)
-                .orElseThrow(() -> new CommandFailure(
-                        "--from " + text + " is not a single IP address. Host names and address ranges are not supported."));
+                .orElseThrow(() -> new CommandFailure("--from " + text
+                        + " is not a single IP address. Host names and address ranges are not supported."));
     }
 
     /** Returns whether the ACL fits all that was given. */
@@ -81,7 +82,8 @@ record AclSelection(
     /** Returns an ACL for each resource with each operation that it has. So one command can name topics and groups. */
     List<AclBinding> toAdd() {
         if (grants.isEmpty() || resources.isEmpty()) {
-            throw new CommandFailure("Specify operations with --allow or --deny, and resources with --topic, --group," + " --transactional-id or --cluster. For example: --allow read --topic orders --group billing");
+            throw new CommandFailure("Specify operations with --allow or --deny, and resources with --topic, --group,"
+                    + " --transactional-id or --cluster. For example: --allow read --topic orders --group billing");
         }
         List<AclBinding> acls = new ArrayList<>();
         for (ResourcePattern resource : resources) {
@@ -89,11 +91,13 @@ record AclSelection(
                     grants.stream().filter(grant -> fits(grant, resource)).toList();
             if (fitting.isEmpty()) {
                 throw new CommandFailure(
-                        "A " + words(resource.resourceType()) + " supports none of these operations. It supports " + String.join(
+                        "A " + words(resource.resourceType()) + " supports none of these operations. It supports "
+                                + String.join(
                                         ", ",
                                         AuthorizedOperations.supportedBy(resource.resourceType()).stream()
                                                 .map(AclSelection::words)
-                                                .toList()) + ".");
+                                                .toList())
+                                + ".");
             }
             fitting.forEach(grant -> acls.add(new AclBinding(
                     resource,
@@ -102,7 +106,8 @@ record AclSelection(
         }
         for (Grant grant : grants) {
             if (resources.stream().noneMatch(resource -> fits(grant, resource))) {
-                throw new CommandFailure("None of these resources supports the operation " + words(grant.operation()) + ".");
+                throw new CommandFailure(
+                        "None of these resources supports the operation " + words(grant.operation()) + ".");
             }
         }
         return acls.stream().distinct().toList();

@@ -107,7 +107,8 @@ public final class AclsCommand implements Runnable {
             List<AclBinding> acls =
                     access.acls().stream().filter(selection::matches).toList();
             if (acls.isEmpty()) {
-                throw new CommandFailure("No ACL matches, so nothing was removed. Run `tidemark acls list` to see all ACLs.");
+                throw new CommandFailure(
+                        "No ACL matches, so nothing was removed. Run `tidemark acls list` to see all ACLs.");
             }
             access.removeAcls(acls);
             print(acls);

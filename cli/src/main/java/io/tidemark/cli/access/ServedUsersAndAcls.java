@@ -69,7 +69,8 @@ record ServedUsersAndAcls(ApiClient api) implements UsersAndAcls {
             return api.list(path, page);
         } catch (ApiRefusal e) {
             if (e.status() == 404) {
-                throw new CommandFailure("Only a server with --tls-cert has users and ACLs." + " To manage them without such a server, specify --data DIR or --table TABLE.");
+                throw new CommandFailure("Only a server with --tls-cert has users and ACLs."
+                        + " To manage them without such a server, specify --data DIR or --table TABLE.");
             }
             throw e;
         }

@@ -63,13 +63,16 @@ public final class UsersCommand implements Runnable {
         });
     }
 
-    @Command(description = "add a user, or change a user's password. The password is read from a prompt or from standard input")
+    @Command(
+            description =
+                    "add a user, or change a user's password. The password is read from a prompt or from standard input")
     void add(
             @Parameters(index = "0", paramLabel = "NAME") String name,
             @Parameters(index = "1..*", hidden = true) @Nullable List<String> more,
             @Option(names = "--admin", description = "also add ACLs that allow everything") boolean isAdmin) {
         if (more != null) {
-            throw new CommandFailure("Specify only the user name. The password is read from a prompt or from standard" + " input, because other users can see a command's arguments.");
+            throw new CommandFailure("Specify only the user name. The password is read from a prompt or from standard"
+                    + " input, because other users can see a command's arguments.");
         }
         new AccessTarget(storage, connection).run(Use.CREATE, access -> {
             AccessValidation.checkUserName(name);
@@ -92,11 +95,13 @@ public final class UsersCommand implements Runnable {
     private void warnOf(String rule) {
         spec.commandLine()
                 .getErr()
-                .println("tidemark: the ACL " + Terminal.safe(rule) + " also applies to this admin. Use `tidemark acls remove` to remove it.");
+                .println("tidemark: the ACL " + Terminal.safe(rule)
+                        + " also applies to this admin. Use `tidemark acls remove` to remove it.");
     }
 
     @Command(
-            description = "remove a user and the user's ACLs. Servers close the user's connections." + " Subscriptions are kept")
+            description = "remove a user and the user's ACLs. Servers close the user's connections."
+                    + " Subscriptions are kept")
     void remove(@Parameters(paramLabel = "NAME") String name) {
         new AccessTarget(storage, connection).run(Use.CHANGE, access -> {
             List<AclBinding> acls = access.acls().stream()

@@ -18,8 +18,11 @@ import java.util.Optional;
  */
 record Check(
         String name, HttpLambdaFunction function, List<String> needs, Runnable calls, String store, String advice) {
-    private static final String DID_NOT_RUN = "did not run, or crashed. After a deployment, wait until its SnapStart snapshot is ready." + " A new AWS account allows only ten concurrent executions.";
-    private static final String TOO_SLOW = "was too slow: the gateway timed out, but the request may have taken effect." + " In that case, increase its memory_mb.";
+    private static final String DID_NOT_RUN =
+            "did not run, or crashed. After a deployment, wait until its SnapStart snapshot is ready."
+                    + " A new AWS account allows only ten concurrent executions.";
+    private static final String TOO_SLOW = "was too slow: the gateway timed out, but the request may have taken effect."
+            + " In that case, increase its memory_mb.";
 
     /** Returns whether the caller lacks a right. A firewall, an expired token and a missing route also give 403. */
     static boolean isDenied(CommandFailure failure) {
@@ -67,13 +70,16 @@ record Check(
         }
         return failure instanceof Probes.StoreFailure
                         || answer.filter(refusal -> refusal.status() >= 500).isPresent()
-                ? "The function " + function.handlerName() + ", or the server, probably cannot access " + store + ". Check its IAM role, and the policies of " + store + " and its KMS key. " + readTheLog()
+                ? "The function " + function.handlerName() + ", or the server, probably cannot access " + store
+                        + ". Check its IAM role, and the policies of " + store + " and its KMS key. " + readTheLog()
                 : advice;
     }
 
     private Optional<String> explainGateway(ApiRefusal refusal) {
         if (isMissingRoute(refusal)) {
-            return Optional.of("The gateway is missing a route for the function " + function.handlerName() + ". Apply the Terraform module with its complete routes.json, and with functions from" + " the same release.");
+            return Optional.of("The gateway is missing a route for the function " + function.handlerName()
+                    + ". Apply the Terraform module with its complete routes.json, and with functions from"
+                    + " the same release.");
         }
         return switch (refusal.status()) {
             case 403 -> Optional.of("The gateway rejected your credentials, or a firewall blocked the request.");
@@ -95,6 +101,7 @@ record Check(
     }
 
     static String readTheLog(String function) {
-        return "To see the reason, run this command with the module's name in place of NAME: aws logs" + " tail /aws/lambda/NAME-" + function;
+        return "To see the reason, run this command with the module's name in place of NAME: aws logs"
+                + " tail /aws/lambda/NAME-" + function;
     }
 }

@@ -30,15 +30,29 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = "test whether a deployment works",
         footer = {
-            "Tests each function of the API, and each gateway behavior that Tidemark relies on." + " It also works with a server. Each check runs twice, and the FIRST column includes a" + " function's cold start. Some checks, such as transaction, make several calls." + " The value check writes to the values route with gzip, a key and a timestamp, and" + " tries a write that must be rejected. The last lines list what was not tested.",
+            "Tests each function of the API, and each gateway behavior that Tidemark relies on."
+                    + " It also works with a server. Each check runs twice, and the FIRST column includes a"
+                    + " function's cold start. Some checks, such as transaction, make several calls."
+                    + " The value check writes to the values route with gzip, a key and a timestamp, and"
+                    + " tries a write that must be rejected. The last lines list what was not tested.",
             "",
-            "The command writes about 9 MB to a topic whose name begins with tidemark-check-, and" + " deletes that topic when it ends, even after Ctrl-C." + " A transactional id of the same name expires after seven days." + " The --function must be listed in the module's subscriber_functions, and must accept" + " the value {\"tidemark_check\":true}.",
+            "The command writes about 9 MB to a topic whose name begins with tidemark-check-, and"
+                    + " deletes that topic when it ends, even after Ctrl-C."
+                    + " A transactional id of the same name expires after seven days."
+                    + " The --function must be listed in the module's subscriber_functions, and must accept"
+                    + " the value {\"tidemark_check\":true}.",
             "",
-            "The command skips checks that you do not have permission to run, and creates its" + " topic only if you can also delete it. On a server, it needs permissions for the" + " topics and transactional ids that begin with tidemark-check-, and for the group" + " tidemark-check. --function requires ALTER on the cluster.",
+            "The command skips checks that you do not have permission to run, and creates its"
+                    + " topic only if you can also delete it. On a server, it needs permissions for the"
+                    + " topics and transactional ids that begin with tidemark-check-, and for the group"
+                    + " tidemark-check. --function requires ALTER on the cluster.",
             "",
-            "Status 403 counts as a failure if the gateway rejects every path that contains a" + " colon, or if a simpler request to the same route succeeded, as when a firewall" + " blocks only binary bodies.",
+            "Status 403 counts as a failure if the gateway rejects every path that contains a"
+                    + " colon, or if a simpler request to the same route succeeded, as when a firewall"
+                    + " blocks only binary bodies.",
             "",
-            "The exit status is 1 if a check failed. It is also 1 if the command had to skip" + " creating its topic, its first write, or a check that you requested.",
+            "The exit status is 1 if a check failed. It is also 1 if the command had to skip"
+                    + " creating its topic, its first write, or a check that you requested.",
             "",
             "  tidemark check --url https://abc123.execute-api.eu-central-1.amazonaws.com --maintenance"
         })
@@ -55,7 +69,8 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--function",
             paramLabel = "ARN",
-            description = "also deliver one record to this function through a subscription. For a server, specify a URL")
+            description =
+                    "also deliver one record to this function through a subscription. For a server, specify a URL")
     Optional<String> function = Optional.empty();
 
     @Option(
@@ -124,7 +139,9 @@ public final class CheckCommand implements Callable<Integer> {
     private void requireEnough() {
         for (String name : Checks.REQUIRED) {
             if (results.get(name) == Result.SKIPPED) {
-                throw new CommandFailure("Too many checks were skipped. Use credentials that have permission to run the check \"" + name + "\". If yours do, a gateway or a firewall is blocking its requests.");
+                throw new CommandFailure(
+                        "Too many checks were skipped. Use credentials that have permission to run the check \"" + name
+                                + "\". If yours do, a gateway or a firewall is blocking its requests.");
             }
         }
     }

@@ -29,10 +29,11 @@ final class Checks {
     private static final String TABLE = "the DynamoDB table";
     private static final String BUCKET = "the S3 bucket";
 
-    private static final String CHANGED =
-            "A proxy or gateway probably modifies or blocks this request." + " Configure it to forward the request unchanged.";
-    private static final String SIZE_LIMIT =
-            "A firewall or gateway probably has a size limit below 6 MB." + " Increase that limit, or keep requests and responses smaller." + " If the function ran out of memory, increase its memory_mb.";
+    private static final String CHANGED = "A proxy or gateway probably modifies or blocks this request."
+            + " Configure it to forward the request unchanged.";
+    private static final String SIZE_LIMIT = "A firewall or gateway probably has a size limit below 6 MB."
+            + " Increase that limit, or keep requests and responses smaller."
+            + " If the function ran out of memory, increase its memory_mb.";
 
     private Checks() {}
 
@@ -57,7 +58,8 @@ final class Checks {
                         List.of(SMALL_WRITE),
                         probes::repeatKey,
                         TABLE,
-                        "A proxy or gateway probably drops the Idempotency-Key header." + " Configure it to forward that header. Without it, a retried write is stored twice."),
+                        "A proxy or gateway probably drops the Idempotency-Key header."
+                                + " Configure it to forward that header. Without it, a retried write is stored twice."),
                 new Check(READ, FETCH, List.of(LARGE_WRITE), probes::readLarge, BUCKET, CHANGED),
                 new Check(
                         BINARY_BODY,
@@ -65,7 +67,9 @@ final class Checks {
                         List.of(READ),
                         probes::writeAndReadBatch,
                         TABLE,
-                        "A proxy or gateway probably treats bodies as text." + " Configure it to forward application/octet-stream in both directions," + " which the load and read commands require."),
+                        "A proxy or gateway probably treats bodies as text."
+                                + " Configure it to forward application/octet-stream in both directions,"
+                                + " which the load and read commands require."),
                 new Check("lookup", LOOKUP, List.of(SMALL_WRITE), probes::lookUp, TABLE, CHANGED),
                 new Check(
                         "time range",
@@ -73,28 +77,36 @@ final class Checks {
                         List.of(SMALL_WRITE),
                         probes::readRange,
                         TABLE,
-                        "A proxy or gateway probably modifies the query string." + " Configure it to forward the query string unchanged, or specify times in" + " milliseconds."),
+                        "A proxy or gateway probably modifies the query string."
+                                + " Configure it to forward the query string unchanged, or specify times in"
+                                + " milliseconds."),
                 new Check(
                         "colon in a route",
                         FETCH,
                         List.of(SMALL_WRITE),
                         probes::callRouteWithColon,
                         TABLE,
-                        "Either a proxy or gateway modifies or blocks a \":\" in a path, or your" + " credentials do not have permission to call such routes." + " Forward paths unchanged, and allow POST on records:read." + " Queues, transactions and all reads by the clients require these paths."),
+                        "Either a proxy or gateway modifies or blocks a \":\" in a path, or your"
+                                + " credentials do not have permission to call such routes."
+                                + " Forward paths unchanged, and allow POST on records:read."
+                                + " Queues, transactions and all reads by the clients require these paths."),
                 new Check(
                         "transaction",
                         TRANSACTIONS,
                         List.of(SMALL_WRITE),
                         probes::commitTransaction,
                         TABLE,
-                        "A proxy probably drops the headers that begin with Tidemark-." + " Configure it to forward them."),
+                        "A proxy probably drops the headers that begin with Tidemark-."
+                                + " Configure it to forward them."),
                 new Check(
                         "encoded path",
                         TRANSACTIONS,
                         List.of(),
                         probes::encodePath,
                         TABLE,
-                        "The gateway decodes paths differently from what the functions expect." + " Use only letters, digits, \".\", \"_\" and \"-\" in subjects and" + " transactional ids."),
+                        "The gateway decodes paths differently from what the functions expect."
+                                + " Use only letters, digits, \".\", \"_\" and \"-\" in subjects and"
+                                + " transactional ids."),
                 new Check("queue", QUEUES, List.of(SMALL_WRITE), probes::workOnQueue, TABLE, CHANGED),
                 new Check(LARGEST_WRITE, PRODUCE, List.of(LARGE_WRITE), probes::writeLargest, BUCKET, SIZE_LIMIT),
                 new Check(
@@ -106,7 +118,10 @@ final class Checks {
                         List.of(BINARY_BODY),
                         probes::writeValue,
                         TABLE,
-                        "A proxy or gateway probably modifies the query string, the" + " Content-Encoding header or the status of a POST." + " Configure it to forward them unchanged, because clients of the values" + " route treat status 200 as confirmation that the record was stored."),
+                        "A proxy or gateway probably modifies the query string, the"
+                                + " Content-Encoding header or the status of a POST."
+                                + " Configure it to forward them unchanged, because clients of the values"
+                                + " route treat status 200 as confirmation that the record was stored."),
                 new Check("registry", SCHEMAS, List.of(), probes::readRegistry, TABLE, CHANGED));
     }
 
@@ -117,7 +132,10 @@ final class Checks {
                 List.of(SMALL_WRITE),
                 () -> probes.awaitDelivery(function, wait),
                 TABLE,
-                "The function must be listed in the module's subscriber_functions, and must accept" + " a record with the value " + Probes.DELIVERED_VALUE + ". If it was not invoked, the wake or deliver function is failing or not running. " + Check.readTheLog("wake") + ", or NAME-deliver");
+                "The function must be listed in the module's subscriber_functions, and must accept"
+                        + " a record with the value " + Probes.DELIVERED_VALUE
+                        + ". If it was not invoked, the wake or deliver function is failing or not running. "
+                        + Check.readTheLog("wake") + ", or NAME-deliver");
     }
 
     static Check maintenance(Probes probes, Duration wait) {
@@ -127,6 +145,8 @@ final class Checks {
                 List.of(SMALL_WRITE),
                 () -> probes.awaitRetention(wait),
                 TABLE,
-                "Maintenance is disabled, is failing, or has not run yet." + " Check the module's maintenance_enabled and maintenance_schedule, or a server's" + " --maintenance-interval, and specify a longer --wait. " + Check.readTheLog("maintenance"));
+                "Maintenance is disabled, is failing, or has not run yet."
+                        + " Check the module's maintenance_enabled and maintenance_schedule, or a server's"
+                        + " --maintenance-interval, and specify a longer --wait. " + Check.readTheLog("maintenance"));
     }
 }

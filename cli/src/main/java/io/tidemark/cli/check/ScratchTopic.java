@@ -54,7 +54,8 @@ final class ScratchTopic {
         return CompletableFuture.supplyAsync(this::tryToDelete)
                 .completeOnTimeout(Optional.of("The API is not responding."), limit.toMillis(), TimeUnit.MILLISECONDS)
                 .join()
-                .map(problem -> "The topic " + name + " may still exist: " + problem + " Delete it with the same --url and credentials: tidemark topics delete " + name);
+                .map(problem -> "The topic " + name + " may still exist: " + problem
+                        + " Delete it with the same --url and credentials: tidemark topics delete " + name);
     }
 
     private synchronized Optional<String> tryToDelete() {

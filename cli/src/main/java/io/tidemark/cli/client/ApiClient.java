@@ -158,7 +158,9 @@ public final class ApiClient implements Cluster {
                 case 403 ->
                     e.blamesClock
                             ? e
-                            : new CommandFailure(e.getMessage() + " If you do not have permission to list clusters, end the URL with " + CLUSTERS + "/CLUSTER_ID.");
+                            : new CommandFailure(e.getMessage()
+                                    + " If you do not have permission to list clusters, end the URL with " + CLUSTERS
+                                    + "/CLUSTER_ID.");
                 default -> e;
             };
         }
@@ -389,7 +391,9 @@ public final class ApiClient implements Cluster {
         // The errors of a gateway also have a message.
         String message = error.path("message").asText("");
         if (problem.errorCode() == 0) {
-            message = base + " responded with status " + status + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".") + (status == 403 ? " It rejected " + routeOf(prefix, call) + "." : "") + gatewayAdvice(answer);
+            message = base + " responded with status " + status
+                    + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
+                    + (status == 403 ? " It rejected " + routeOf(prefix, call) + "." : "") + gatewayAdvice(answer);
         }
         if (status == 401 && (problem.errorCode() != 0 || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
@@ -416,7 +420,8 @@ public final class ApiClient implements Cluster {
         }
         return answer.blamesClock()
                 ? " " + HttpTransport.CLOCK_ADVICE
-                : " Check the permissions of your AWS credentials, or the token in TIDEMARK_TOKEN." + " A custom domain needs --sign.";
+                : " Check the permissions of your AWS credentials, or the token in TIDEMARK_TOKEN."
+                        + " A custom domain needs --sign.";
     }
 
     private JsonNode errorIn(byte[] body) {
@@ -464,6 +469,7 @@ public final class ApiClient implements Cluster {
         return new CommandFailure(
                 peer == Peer.OTHER_REGISTRY
                         ? base + " does not respond like a schema registry with Confluent's API. Check the URL."
-                        : base + " does not respond like Tidemark's HTTP API." + " Check the port in --url or TIDEMARK_URL.");
+                        : base + " does not respond like Tidemark's HTTP API."
+                                + " Check the port in --url or TIDEMARK_URL.");
     }
 }

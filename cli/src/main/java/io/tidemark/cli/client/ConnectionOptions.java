@@ -20,14 +20,17 @@ public final class ConnectionOptions {
             paramLabel = "URL",
             order = 900,
             scope = ScopeType.INHERIT,
-            description = "URL of a server or an API Gateway (default: TIDEMARK_URL, or else " + LOCAL_URL + "). Requests to an API Gateway are signed with your AWS credentials, or use the token" + " in TIDEMARK_TOKEN")
+            description = "URL of a server or an API Gateway (default: TIDEMARK_URL, or else " + LOCAL_URL
+                    + "). Requests to an API Gateway are signed with your AWS credentials, or use the token"
+                    + " in TIDEMARK_TOKEN")
     Optional<String> url = Optional.empty();
 
     @Option(
             names = "--sign",
             order = 901,
             scope = ScopeType.INHERIT,
-            description = "sign requests with your AWS credentials even if the URL is not an AWS address, as" + " with a custom domain")
+            description = "sign requests with your AWS credentials even if the URL is not an AWS address, as"
+                    + " with a custom domain")
     boolean sign;
 
     @Option(
@@ -35,7 +38,9 @@ public final class ConnectionOptions {
             paramLabel = "NAME",
             order = 902,
             scope = ScopeType.INHERIT,
-            description = "log in to a server as this user (default: TIDEMARK_USER)." + " The password is read from TIDEMARK_PASSWORD, or from a prompt." + " With --user or --ca, the default URL is " + LOCAL_TLS_URL)
+            description = "log in to a server as this user (default: TIDEMARK_USER)."
+                    + " The password is read from TIDEMARK_PASSWORD, or from a prompt."
+                    + " With --user or --ca, the default URL is " + LOCAL_TLS_URL)
     Optional<String> user = Optional.empty();
 
     @Option(
@@ -43,7 +48,8 @@ public final class ConnectionOptions {
             paramLabel = "FILE",
             order = 903,
             scope = ScopeType.INHERIT,
-            description = "trust only the certificates in this PEM file (default: TIDEMARK_CA, or else Java's" + " trust store)")
+            description = "trust only the certificates in this PEM file (default: TIDEMARK_CA, or else Java's"
+                    + " trust store)")
     Optional<Path> ca = Optional.empty();
 
     private final Map<String, String> variables;
@@ -87,7 +93,8 @@ public final class ConnectionOptions {
                 new ServerTrust(ca.or(() -> variable(environment, "TIDEMARK_CA").map(Path::of)));
         boolean expectsTls = login.isPresent() || trust.authorities().isPresent();
         URI base = Endpoints.choose(url, environment, expectsTls)
-                .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL + ", without a user name or a query string. Check --url or TIDEMARK_URL."));
+                .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL
+                        + ", without a user name or a query string. Check --url or TIDEMARK_URL."));
         return new ApiClient(base, login(base, login, environment), trust, peer, environment);
     }
 
@@ -113,7 +120,8 @@ public final class ConnectionOptions {
             throw new CommandFailure("Specify only the user name. Put the password in " + variable + ".");
         }
         if (!Endpoints.isSafeForPassword(base)) {
-            throw new CommandFailure("The password was not sent, because the connection to " + base + " is not encrypted. Begin the URL with https://.");
+            throw new CommandFailure("The password was not sent, because the connection to " + base
+                    + " is not encrypted. Begin the URL with https://.");
         }
         String password = SavedPassword.in(environment, variable)
                 .or(() -> PasswordPrompt.ask("Password for " + name + ": "))

@@ -25,8 +25,8 @@ public final class Listing {
             names = "--format",
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description =
-                    "table, or jsonl (or json) for one object per line (default: table on a" + " terminal, otherwise jsonl)")
+            description = "table, or jsonl (or json) for one object per line (default: table on a"
+                    + " terminal, otherwise jsonl)")
     Optional<Format> format = Optional.empty();
 
     enum Format {

@@ -12,7 +12,8 @@ import java.util.Optional;
 record Login(Credentials credentials, String refusal) {
     static final Login NONE = new Login(
             Credentials.NONE,
-            "requires authentication. Specify --user NAME, and type the password or set" + " TIDEMARK_PASSWORD. To use a token instead, set TIDEMARK_TOKEN.");
+            "requires authentication. Specify --user NAME, and type the password or set"
+                    + " TIDEMARK_PASSWORD. To use a token instead, set TIDEMARK_TOKEN.");
 
     static Login password(String user, String password) {
         return new Login(
@@ -29,6 +30,7 @@ record Login(Credentials credentials, String refusal) {
     static Login signature(Optional<String> region) {
         return new Login(
                 AwsSignature.in(region),
-                "is a server with its own authentication, and does not accept AWS signatures." + " Use --user instead of --sign.");
+                "is a server with its own authentication, and does not accept AWS signatures."
+                        + " Use --user instead of --sign.");
     }
 }

@@ -40,7 +40,9 @@ public final class MachineZone {
 
     /** Returns the time zone, or throws if it is not known. */
     public static ZoneId require() {
-        return ZONE.orElseThrow(() -> new CommandFailure("TZ is " + VARIABLE + ", which Java does not recognize as a time zone name or file." + " Set it to a time zone name, or add an option such as --zone Europe/Berlin."));
+        return ZONE.orElseThrow(() ->
+                new CommandFailure("TZ is " + VARIABLE + ", which Java does not recognize as a time zone name or file."
+                        + " Set it to a time zone name, or add an option such as --zone Europe/Berlin."));
     }
 
     /**

@@ -29,14 +29,17 @@ public final class RegistryClient {
     public static RegistryClient ofSource(String url, Optional<String> user, Optional<Path> ca) {
         Map<String, String> environment = System.getenv();
         URI base = Endpoints.parse(url, "https")
-                .orElseThrow(() -> new CommandFailure("The URL of the other registry must look like https://registry.example.org," + " without a user name or a query string. Specify a user with --source-user."));
+                .orElseThrow(() ->
+                        new CommandFailure("The URL of the other registry must look like https://registry.example.org,"
+                                + " without a user name or a query string. Specify a user with --source-user."));
         Login given = user.map(name -> ConnectionOptions.password(base, name, environment, "TIDEMARK_SOURCE_PASSWORD"))
                 .or(() ->
                         Endpoints.variable(environment, "TIDEMARK_SOURCE_TOKEN").map(Login::token))
                 .orElse(Login.NONE);
         Login login = new Login(
                 given.credentials(),
-                "rejected the credentials. Specify --source-user and set TIDEMARK_SOURCE_PASSWORD," + " or set TIDEMARK_SOURCE_TOKEN.");
+                "rejected the credentials. Specify --source-user and set TIDEMARK_SOURCE_PASSWORD,"
+                        + " or set TIDEMARK_SOURCE_TOKEN.");
         return new RegistryClient(
                 new ApiClient(base, login, new ServerTrust(ca), ApiClient.Peer.OTHER_REGISTRY, environment));
     }

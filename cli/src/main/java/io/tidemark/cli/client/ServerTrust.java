@@ -79,18 +79,21 @@ record ServerTrust(Optional<Path> authorities) {
         String reason = String.valueOf(problem.getMessage());
         String certificate = "The certificate of " + server;
         if (has(causes, CertificateExpiredException.class) || has(causes, CertificateNotYetValidException.class)) {
-            return certificate + " has expired, or is not valid yet. Check the clock, or renew the server's certificate.";
+            return certificate
+                    + " has expired, or is not valid yet. Check the clock, or renew the server's certificate.";
         }
         if (has(causes, CertPathBuilderException.class) || has(causes, CertPathValidatorException.class)) {
             return certificate
                     + authorities
                             .map(file -> " is not signed by a certificate in " + file)
                             .orElse(" is not trusted")
-                    + ". Specify its CA certificate with --ca FILE, or the certificate itself if it" + " is self-signed.";
+                    + ". Specify its CA certificate with --ca FILE, or the certificate itself if it"
+                    + " is self-signed.";
         }
         // Java has no exception types for these two.
         if (reason.contains("No subject alternative") || reason.contains("No name matching")) {
-            return certificate + " is not valid for the host name " + server.getHost() + ". Use one of the certificate's names in --url or TIDEMARK_URL.";
+            return certificate + " is not valid for the host name " + server.getHost()
+                    + ". Use one of the certificate's names in --url or TIDEMARK_URL.";
         }
         if (reason.contains("unrecognized SSL message")) {
             return server + " does not use TLS. Begin the URL with http://, or start the server with --tls-cert.";

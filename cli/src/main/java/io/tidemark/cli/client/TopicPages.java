@@ -56,7 +56,10 @@ public final class TopicPages {
 
     public SplitPages splits(int maxParallel) {
         return new SplitPages(
-                api, (query, headers) -> fetch(api.withoutRetries(), query, headers), /* isAggregation= */ false, maxParallel);
+                api,
+                (query, headers) -> fetch(api.withoutRetries(), query, headers),
+                /* isAggregation= */ false,
+                maxParallel);
     }
 
     private Page fetch(ApiClient client, JsonNode query, Map<String, String> headers) {

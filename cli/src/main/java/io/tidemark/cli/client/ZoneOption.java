@@ -23,7 +23,8 @@ public final class ZoneOption {
             names = "--zone",
             paramLabel = "ZONE",
             order = 800,
-            description = "the time zone for parsing and showing times, such as UTC or Europe/Berlin (default:" + " this machine's time zone)")
+            description = "the time zone for parsing and showing times, such as UTC or Europe/Berlin (default:"
+                    + " this machine's time zone)")
     Optional<ZoneId> zone = Optional.empty();
 
     private final Instant now = Instant.now();
@@ -42,7 +43,9 @@ public final class ZoneOption {
             if (namesNoZone.get()) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        option + " has no time zone, so it could be in " + otherEnd.getZone() + " like the other end of the range, or in " + machine + " like this machine. Add --zone to choose one.");
+                        option + " has no time zone, so it could be in " + otherEnd.getZone()
+                                + " like the other end of the range, or in " + machine
+                                + " like this machine. Add --zone to choose one.");
             }
         }
     }

@@ -82,7 +82,8 @@ final class BadRows {
         }
         doubt(new InputException(
                 number,
-                "some bytes are not valid in the file's encoding, and are stored as U+FFFD." + " If the log uses a different encoding, specify it, as in --encoding windows-1252."));
+                "some bytes are not valid in the file's encoding, and are stored as U+FFFD."
+                        + " If the log uses a different encoding, specify it, as in --encoding windows-1252."));
         return line.replace(FileText.UNDECODABLE, '\uFFFD');
     }
 
@@ -176,7 +177,8 @@ final class BadRows {
         if ((skips || isSettled) && text.indexOf(FileText.UNDECODABLE) >= 0) {
             throw new BadRow(
                     line,
-                    "the row is not valid in the file's encoding." + " If the file uses a different encoding, specify it, as in --encoding windows-1252.");
+                    "the row is not valid in the file's encoding."
+                            + " If the file uses a different encoding, specify it, as in --encoding windows-1252.");
         }
     }
 

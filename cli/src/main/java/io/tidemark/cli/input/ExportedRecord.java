@@ -71,7 +71,8 @@ public final class ExportedRecord {
                     case "too_large" ->
                         throw new BadRow(
                                 line,
-                                "this record was too large to export, so the file does not contain" + " its data. Remove the line.");
+                                "this record was too large to export, so the file does not contain"
+                                        + " its data. Remove the line.");
                     default -> parser.skipChildren();
                 }
             }

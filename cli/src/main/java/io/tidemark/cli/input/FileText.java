@@ -152,7 +152,9 @@ final class FileText extends Reader {
                     .filter(i -> target[i] == separator)
                     .count();
             if (separators > MAX_FIELDS) {
-                throw new InputException(recordLine, "the row has more than a million delimiters. Check that this is a CSV or TSV file.");
+                throw new InputException(
+                        recordLine,
+                        "the row has more than a million delimiters. Check that this is a CSV or TSV file.");
             }
         }
         return count;
@@ -200,7 +202,9 @@ final class FileText extends Reader {
     private InputException notText() {
         return new InputException.NotText(
                 line,
-                "this is not " + encoding + " text, gzip, zstd or zip. Decompress the file or export it as text, or specify" + " its encoding, as in --encoding windows-1252 or --encoding UTF-16LE.");
+                "this is not " + encoding
+                        + " text, gzip, zstd or zip. Decompress the file or export it as text, or specify"
+                        + " its encoding, as in --encoding windows-1252 or --encoding UTF-16LE.");
     }
 
     @Override

@@ -64,7 +64,9 @@ public class InputException extends RuntimeException {
         OtherFile(long line) {
             super(
                     line,
-                    "a byte order mark shows that another file begins here." + " Split the file before this line and load the first part." + " Load the second part only if it has not been loaded before.");
+                    "a byte order mark shows that another file begins here."
+                            + " Split the file before this line and load the first part."
+                            + " Load the second part only if it has not been loaded before.");
         }
     }
 
@@ -77,7 +79,11 @@ public class InputException extends RuntimeException {
         MixedQuotes(long line, long firstLineWithQuote) {
             super(
                     line,
-                    "a tab-separated cell begins with a quote, but not all quotes" + (line == firstLineWithQuote ? "" : " from line " + firstLineWithQuote + " on") + " are valid CSV quoting. If quotes are ordinary text, pass --format tsv." + " If they enclose cells, close each quote, double the quotes inside cells, and" + " pass --format csv.");
+                    "a tab-separated cell begins with a quote, but not all quotes"
+                            + (line == firstLineWithQuote ? "" : " from line " + firstLineWithQuote + " on")
+                            + " are valid CSV quoting. If quotes are ordinary text, pass --format tsv."
+                            + " If they enclose cells, close each quote, double the quotes inside cells, and"
+                            + " pass --format csv.");
             this.firstLineWithQuote = firstLineWithQuote;
         }
 
@@ -91,7 +97,9 @@ public class InputException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         TwoTimes(long line, String one, String other) {
-            super(line, "both " + quote(one) + " and " + quote(other) + " look like a timestamp. Choose one with --time.");
+            super(
+                    line,
+                    "both " + quote(one) + " and " + quote(other) + " look like a timestamp. Choose one with --time.");
         }
     }
 

@@ -52,7 +52,8 @@ public final class InputFile {
                     && format != InputFormat.JSON
                     && format != InputFormat.JSONL
                     && !beginning.isBlank()) {
-                throw new InputException(option.get() + " requires JSON objects, but the file's format is " + format + ".");
+                throw new InputException(
+                        option.get() + " requires JSON objects, but the file's format is " + format + ".");
             }
             return new Source(file, options, clock, above, format, beginning, schemas, spool, progress);
         }
@@ -356,7 +357,8 @@ public final class InputFile {
         if (unclear.isPresent()
                 && !pass.times().isOrderProven()
                 && source.options().trial.isEmpty()) {
-            throw new InputException("the order of day and month is ambiguous in " + InputException.quote(unclear.get()) + " and all other timestamps.")
+            throw new InputException("the order of day and month is ambiguous in " + InputException.quote(unclear.get())
+                            + " and all other timestamps.")
                     .withExample(unclear.get());
         }
         return checked;

@@ -28,7 +28,8 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--time",
             paramLabel = "FIELD",
-            description = "the field that contains the timestamp, such as sent or meta.sent; several fields," + " such as date,time; or now, for a file without timestamps")
+            description = "the field that contains the timestamp, such as sent or meta.sent; several fields,"
+                    + " such as date,time; or now, for a file without timestamps")
     Optional<String> time = Optional.empty();
 
     @Option(names = "--key", paramLabel = "FIELD", description = "the field to use as the record's key")
@@ -37,8 +38,8 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description =
-                    "the time zone for timestamps that have none, such as UTC or Europe/Berlin" + " (default: this machine's time zone)")
+            description = "the time zone for timestamps that have none, such as UTC or Europe/Berlin"
+                    + " (default: this machine's time zone)")
     Optional<ZoneId> zone = Optional.empty();
 
     @Option(
@@ -50,10 +51,14 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--time-regex",
             paramLabel = "REGEX",
-            description = "a regular expression that finds the timestamp in a log line, as its first group or as" + " the groups named date and time")
+            description = "a regular expression that finds the timestamp in a log line, as its first group or as"
+                    + " the groups named date and time")
     Optional<Pattern> timeRegex = Optional.empty();
 
-    @Option(names = "--year", paramLabel = "YEAR", description = "the year of the first line, if the timestamps have no year")
+    @Option(
+            names = "--year",
+            paramLabel = "YEAR",
+            description = "the year of the first line, if the timestamps have no year")
     Optional<Integer> year = Optional.empty();
 
     @Option(
@@ -65,7 +70,8 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--other-times",
             paramLabel = "join|split",
-            description = "whether a log line with a timestamp in a different position or format is joined to" + " the previous record, or starts a new one")
+            description = "whether a log line with a timestamp in a different position or format is joined to"
+                    + " the previous record, or starts a new one")
     Optional<OtherTimes> otherTimes = Optional.empty();
 
     @Option(
@@ -76,8 +82,8 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--dst",
             paramLabel = "earlier|later",
-            description =
-                    "how to interpret a time that a daylight saving change skipped or repeated, if" + " the order of the lines does not show it")
+            description = "how to interpret a time that a daylight saving change skipped or repeated, if"
+                    + " the order of the lines does not show it")
     Optional<Dst> dst = Optional.empty();
 
     @Option(

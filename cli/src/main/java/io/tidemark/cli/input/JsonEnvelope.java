@@ -42,7 +42,8 @@ final class JsonEnvelope {
         }
         Optional<String> array = options.time.isEmpty() ? likelyArray(beginning, spellings) : Optional.empty();
         if (array.isPresent()) {
-            throw new InputException("the JSON object contains an array with timestamps." + askForRecords(array.get()) + " If the object itself is the record, specify its timestamp field with --time.");
+            throw new InputException("the JSON object contains an array with timestamps." + askForRecords(array.get())
+                    + " If the object itself is the record, specify its timestamp field with --time.");
         }
         return Optional.empty();
     }

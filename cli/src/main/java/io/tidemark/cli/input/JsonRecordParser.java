@@ -346,11 +346,13 @@ final class JsonRecordParser implements RecordParser {
         String reason =
                 problem.getOriginalMessage().replaceAll("(?s)[:(] ?(was expecting|expected|start marker).*", "");
         if (reason.contains("0xfeff")) {
-            return new BadRow(line, "a byte order mark shows that several files were concatenated. Load them one by one.", false);
+            return new BadRow(
+                    line, "a byte order mark shows that several files were concatenated. Load them one by one.", false);
         }
         return new BadRow(
                 line,
-                "this is not valid JSON: " + InputException.quote(reason.strip()) + ". Correct it, or pass a different --format.");
+                "this is not valid JSON: " + InputException.quote(reason.strip())
+                        + ". Correct it, or pass a different --format.");
     }
 
     @Override

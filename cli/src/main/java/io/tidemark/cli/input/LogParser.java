@@ -321,7 +321,9 @@ final class LogParser implements RecordParser {
         if (timeLine > 0) {
             badRows.doubt(new InputException(
                     number,
-                    "no timestamp was found in 1,000 lines. Specify its position with" + " --time-regex, or its format with --time-format." + " If a record really has that many lines, pass --other-times join."));
+                    "no timestamp was found in 1,000 lines. Specify its position with"
+                            + " --time-regex, or its format with --time-format."
+                            + " If a record really has that many lines, pass --other-times join."));
         } else if (options.isSettledLog()) {
             giveBannerArrivalTime();
         } else {
@@ -332,7 +334,8 @@ final class LogParser implements RecordParser {
     /** A log can be rotated while its service prints nothing but stack traces. */
     private void giveBannerArrivalTime() {
         badRows.doubt(new InputException(
-                bannerStart, "the file begins with text that has no timestamp, so that text is stored with its" + " arrival time."));
+                bannerStart,
+                "the file begins with text that has no timestamp, so that text is stored with its" + " arrival time."));
         timeLine = bannerStart;
         timestampMs = times.nowMs();
         hasOwnTime = false;
@@ -359,8 +362,8 @@ final class LogParser implements RecordParser {
         String ofFields = options.time
                 .map(name -> "No line is JSON or logfmt with the field " + InputException.quote(name) + ".")
                 .orElse("If the timestamp is in a JSON or logfmt field, specify that field with --time.");
-        String guesses =
-                "If the lines have no timestamps, pass --time now. " + ofFields + " For a CSV or TSV file, pass its --format. ";
+        String guesses = "If the lines have no timestamps, pass --time now. " + ofFields
+                + " For a CSV or TSV file, pass its --format. ";
         return new InputException.NoTime(bannerStart, InputException.quote(firstOfBanner) + cause, guesses)
                 .withExample(firstOfBanner);
     }

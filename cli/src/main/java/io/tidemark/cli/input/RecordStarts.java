@@ -120,8 +120,8 @@ final class RecordStarts {
         if (verdict != Verdict.CONTINUES_RECORD && options.isNewToFeed(found.time())) {
             throw new InputException(
                     number,
-                    InputException.quote(line)
-                            + " has a date format that no earlier record has." + " If such a line starts a record, pass --other-times split.");
+                    InputException.quote(line) + " has a date format that no earlier record has."
+                            + " If such a line starts a record, pass --other-times split.");
         }
         if (verdict == Verdict.DOUBT) {
             throw doubt(new Line(number, line, other.hasZone() && !other.place().isInObject()));
@@ -372,7 +372,8 @@ final class RecordStarts {
             }
             String problem = options.time
                     .map(name -> " has no timestamp in the field " + InputException.quote(name) + ".")
-                    .orElse(" has no recognizable timestamp. If one of its fields is the timestamp," + " specify it with --time.");
+                    .orElse(" has no recognizable timestamp. If one of its fields is the timestamp,"
+                            + " specify it with --time.");
             throw unread(number, line, problem).withExample(null);
         }
         if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
@@ -459,20 +460,26 @@ final class RecordStarts {
                 InputException.quote(line.text())
                         + (line.text().startsWith("{")
                                 ? " has a timestamp, and may be a separate record."
-                                : " has a timestamp in a different position or format than " + InputException.quote(
-                                                typical.orElseThrow().time().text()) + ", and it is out of sequence with the surrounding lines.")
+                                : " has a timestamp in a different position or format than "
+                                        + InputException.quote(
+                                                typical.orElseThrow().time().text())
+                                        + ", and it is out of sequence with the surrounding lines.")
                         + JOIN
-                        + " If it starts a new record, pass --other-times split." + (line.hasZone() && !style.orElseThrow().hasZone()
-                                ? " If what looks like its time zone is part of the message, pass" + " --ignore-beside-time."
+                        + " If it starts a new record, pass --other-times split."
+                        + (line.hasZone() && !style.orElseThrow().hasZone()
+                                ? " If what looks like its time zone is part of the message, pass"
+                                        + " --ignore-beside-time."
                                 : ""));
     }
 
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (joinedOthers > 0) {
-            notes.add("lines with a timestamp in a different position or format, joined to the previous record: " + joinedOthers + " (first on line " + firstJoinedOther + ")");
+            notes.add("lines with a timestamp in a different position or format, joined to the previous record: "
+                    + joinedOthers + " (first on line " + firstJoinedOther + ")");
         }
-        RecordParser.noteCount(notes, "records whose timestamp was found in a different position or format", splitOthers);
+        RecordParser.noteCount(
+                notes, "records whose timestamp was found in a different position or format", splitOthers);
         return notes;
     }
 }

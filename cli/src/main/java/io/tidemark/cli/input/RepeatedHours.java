@@ -117,7 +117,9 @@ final class RepeatedHours {
                     ended.firstLine(),
                     ended.text(),
                     TimeDoubt.CLOCK_CHANGE,
-                    "occurred twice when the clocks changed in " + ended.zone() + ", and the order of the lines does not show which one is meant." + " Pass --dst earlier or --dst later, or a different --zone."));
+                    "occurred twice when the clocks changed in " + ended.zone()
+                            + ", and the order of the lines does not show which one is meant."
+                            + " Pass --dst earlier or --dst later, or a different --zone."));
         }
     }
 

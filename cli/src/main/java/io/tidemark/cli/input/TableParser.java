@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a CSV or TSV file. Each row becomes a JSON object of strings, so that 00417 keeps its zeros. */
 final class TableParser implements RecordParser {
-    private static final String WRONG_QUOTE = "a quote is not closed, or is followed by more text." + " Inside a quoted cell, each quote must be doubled." + " If the file is tab-separated and quotes are ordinary text, pass --format tsv.";
+    private static final String WRONG_QUOTE =
+            "a quote is not closed, or is followed by more text." + " Inside a quoted cell, each quote must be doubled."
+                    + " If the file is tab-separated and quotes are ordinary text, pass --format tsv.";
 
-    private static final String NO_HEADER = "the first row has a timestamp, so it is not a header." + " Name the columns with --columns, or pass --format log to store each line unchanged.";
+    private static final String NO_HEADER = "the first row has a timestamp, so it is not a header."
+            + " Name the columns with --columns, or pass --format log to store each line unchanged.";
 
     private final InputOptions options;
     private final TableShape shape;
@@ -111,7 +114,11 @@ final class TableParser implements RecordParser {
         if (timeField.isPresent() && (timeField.get().equals(name) || goodRecords <= titleRows)) {
             throw new InputException(
                     headerLine,
-                    InputException.quote(name) + " may be a timestamp, so this row may be a record rather than the header." + " Name the columns with --columns, or pass --format log to store each line" + " unchanged. If it is the header, pass --time " + InputException.quote(timeField.get()) + ".");
+                    InputException.quote(name)
+                            + " may be a timestamp, so this row may be a record rather than the header."
+                            + " Name the columns with --columns, or pass --format log to store each line"
+                            + " unchanged. If it is the header, pass --time " + InputException.quote(timeField.get())
+                            + ".");
         }
     }
 
@@ -202,7 +209,8 @@ final class TableParser implements RecordParser {
         } else if (row.stream().anyMatch(field -> spellings.looksLikeTime("time", field.strip()))) {
             throw new InputException(line, NO_HEADER);
         } else if (row.stream().anyMatch(name -> name.indexOf(FileText.UNDECODABLE) >= 0)) {
-            throw new InputException(line, "the header is not valid in the file's encoding. Specify the encoding with --encoding.");
+            throw new InputException(
+                    line, "the header is not valid in the file's encoding. Specify the encoding with --encoding.");
         } else {
             names = checkedNames(row.toList(), "line " + line + ": the header has");
             headerLine = line;
@@ -232,14 +240,19 @@ final class TableParser implements RecordParser {
             // The row above may be the beginning of this one. So the message must not advise --skip-bad.
             throw new BadRow(
                     line,
-                    "the row has " + row.size() + " fields, but there are " + names.size() + " columns. A cell with a line break must be in quotes, and --format tsv does" + " not support quoting. Correct or remove the row.",
+                    "the row has " + row.size() + " fields, but there are " + names.size()
+                            + " columns. A cell with a line break must be in quotes, and --format tsv does"
+                            + " not support quoting. Correct or remove the row.",
                     false);
         }
         if (row.size() != names.size()) {
             throw new BadRow(
                     line,
-                    "the row has " + row.size() + " fields, but there are " + names.size() + " columns. A field that contains the delimiter must be in quotes." + (row.size() == shape.columns() && row.size() > names.size()
-                                    ? " If the header is incomplete, pass --columns with the" + " header's names followed by the missing ones."
+                    "the row has " + row.size() + " fields, but there are " + names.size()
+                            + " columns. A field that contains the delimiter must be in quotes."
+                            + (row.size() == shape.columns() && row.size() > names.size()
+                                    ? " If the header is incomplete, pass --columns with the"
+                                            + " header's names followed by the missing ones."
                                     : ""));
         }
         Map<String, String> values = new LinkedHashMap<>();

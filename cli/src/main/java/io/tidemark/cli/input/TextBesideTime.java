@@ -155,7 +155,8 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     found.time().text(),
-                    "ends with a number that may be its UTC offset, but an earlier timestamp has " + first + "." + IGNORE + " If the lines have different offsets, pass a --time-format that ends with X.");
+                    "ends with a number that may be its UTC offset, but an earlier timestamp has " + first + "."
+                            + IGNORE + " If the lines have different offsets, pass a --time-format that ends with X.");
         }
     }
 
@@ -168,7 +169,9 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     time,
-                    "differs from the earlier timestamps: only some have AM or PM." + " If that word is part of the message, pass a --time-format without it, and" + " --ignore-beside-time. Otherwise, pass --other-times split.");
+                    "differs from the earlier timestamps: only some have AM or PM."
+                            + " If that word is part of the message, pass a --time-format without it, and"
+                            + " --ignore-beside-time. Otherwise, pass --other-times split.");
         }
     }
 
@@ -225,7 +228,8 @@ final class TextBesideTime {
             fractionBeforeComma = Optional.of(new TimeDoubt(
                     number,
                     time,
-                    "may end at its comma, as other timestamps do." + " If this is a CSV file, name its columns with --columns."));
+                    "may end at its comma, as other timestamps do."
+                            + " If this is a CSV file, name its columns with --columns."));
         }
     }
 
@@ -246,7 +250,8 @@ final class TextBesideTime {
             throw new TimeDoubt(
                     number,
                     time.text(),
-                    "has no time zone, but an earlier line mentions " + zoneAbove.get().name() + ". Specify the time zone with --zone.");
+                    "has no time zone, but an earlier line mentions "
+                            + zoneAbove.get().name() + ". Specify the time zone with --zone.");
         }
         Optional<Zone> near = zones.near(line, end).or(() -> zoneBefore(line, found));
         Optional<String> doubt = near.filter(zone -> times.isChangedBy(time, zone))
@@ -274,8 +279,12 @@ final class TextBesideTime {
             zoneNearby = Optional.of(new TimeDoubt(
                     number,
                     time.text(),
-                    "is next to " + InputException.quote(text) + ", which may be its time zone. Specify the time zone with --zone, and pass" + " --ignore-beside-time." + (isReadable
-                                    ? " If only such lines are in that time zone, pass --other-times" + " split instead."
+                    "is next to " + InputException.quote(text)
+                            + ", which may be its time zone. Specify the time zone with --zone, and pass"
+                            + " --ignore-beside-time."
+                            + (isReadable
+                                    ? " If only such lines are in that time zone, pass --other-times"
+                                            + " split instead."
                                     : "")));
         }
         // A feed has no last line to wait for.
@@ -316,7 +325,9 @@ final class TextBesideTime {
     }
 
     Optional<String> note() {
-        return zoneNearby.map(doubt -> "text that looks like a time zone is treated as part of the message (first on line " + doubt.line() + ")");
+        return zoneNearby.map(
+                doubt -> "text that looks like a time zone is treated as part of the message (first on line "
+                        + doubt.line() + ")");
     }
 
     private static InputException readInPart(long number, String line, Found found, String rest) {

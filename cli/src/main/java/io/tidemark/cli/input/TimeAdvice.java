@@ -80,9 +80,12 @@ final class TimeAdvice {
     /** Returns the sentences for times that no known options read. */
     static String general(String example, boolean isLog) {
         return (CLOCK.matcher(example).lookingAt() ? "If the lines have no date, pass --date. Otherwise, the" : "The")
-                + " timestamp format is unknown. " + (isLog
-                        ? "Pass a --time-regex whose first group is the timestamp." + " For example, ^\\S+ (\\S+ \\S+) selects the second and third words. "
-                        : "") + "In a --time-format, dd/MM/yyyy HH:mm:ss matches 31/12/2024 23:59:00.";
+                + " timestamp format is unknown. "
+                + (isLog
+                        ? "Pass a --time-regex whose first group is the timestamp."
+                                + " For example, ^\\S+ (\\S+ \\S+) selects the second and third words. "
+                        : "")
+                + "In a --time-format, dd/MM/yyyy HH:mm:ss matches 31/12/2024 23:59:00.";
     }
 
     /** The options differ only in the order of day, month and year. */

@@ -111,7 +111,10 @@ final class TimeAndKeyFields {
             String chosen = InputException.quote(timeFields.get(0));
             throw new InputException(
                     line,
-                    "the preceding objects have their timestamp in " + chosen + ", but this one has it in another field. To use that field, pass --other-times" + " split. To join the line to the previous record, pass --time " + chosen + " --other-times join.");
+                    "the preceding objects have their timestamp in " + chosen
+                            + ", but this one has it in another field. To use that field, pass --other-times"
+                            + " split. To join the line to the previous record, pass --time " + chosen
+                            + " --other-times join.");
         }
         return writtenTime(line, fields);
     }
@@ -134,8 +137,7 @@ final class TimeAndKeyFields {
     }
 
     static InputException missing(String name, String option) {
-        return new InputException(
-                "no record has the field " + InputException.quote(name) + " for " + option + ".");
+        return new InputException("no record has the field " + InputException.quote(name) + " for " + option + ".");
     }
 
     /** Returns the field that was found to have the time. */
@@ -215,12 +217,16 @@ final class TimeAndKeyFields {
 
     private InputException noTime(long line, Map<String, String> fields) {
         String reason = options.timeFormat
-                .map(pattern -> "no field matches --time-format " + InputException.quote(pattern) + ". In a pattern, dd, MM and HH require two digits, while d, M and H also accept one.")
-                .orElse("no field has a timestamp in a recognized format." + " Specify the field with --time, and if necessary its format with --time-format." + " If there is none, pass --time now. For a log, pass --format log.");
+                .map(pattern -> "no field matches --time-format " + InputException.quote(pattern)
+                        + ". In a pattern, dd, MM and HH require two digits, while d, M and H also accept one.")
+                .orElse("no field has a timestamp in a recognized format."
+                        + " Specify the field with --time, and if necessary its format with --time-format."
+                        + " If there is none, pass --time now. For a log, pass --format log.");
         Optional<String> likely = firstField(fields, TimeAndKeyFields::mayBeDate);
         String skipping = badRows.skips()
                 ? ""
-                : " If only this row has no timestamp, such as a row of units, skip it with" + " --skip-bad, which also works with --time.";
+                : " If only this row has no timestamp, such as a row of units, skip it with"
+                        + " --skip-bad, which also works with --time.";
         return missingField(line, reason + skipping, fields)
                 .withExample(likely.map(fields::get).map(String::strip).orElse(null));
     }
@@ -263,7 +269,8 @@ final class TimeAndKeyFields {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has no time zone, but the name of its field contains " + zoneInName.get().name() + ". Specify the time zone with --zone.");
+                    "has no time zone, but the name of its field contains "
+                            + zoneInName.get().name() + ". Specify the time zone with --zone.");
         }
         return time;
     }
@@ -314,12 +321,16 @@ final class TimeAndKeyFields {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has no time zone, but " + InputException.quote(name) + " may be its UTC offset. Specify the time zone with --zone.");
+                    "has no time zone, but " + InputException.quote(name)
+                            + " may be its UTC offset. Specify the time zone with --zone.");
         }
         partOfTime(calendar, name, value).ifPresent(part -> {
             throw new InputException(
                     line,
-                    InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and " + InputException.quote(name) + " may be its " + part + ". Combine them with --time " + InputException.quote(chosen + "," + name) + ", or pass --time " + InputException.quote(chosen) + " to use only that field.");
+                    InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and "
+                            + InputException.quote(name) + " may be its " + part + ". Combine them with --time "
+                            + InputException.quote(chosen + "," + name) + ", or pass --time "
+                            + InputException.quote(chosen) + " to use only that field.");
         });
     }
 

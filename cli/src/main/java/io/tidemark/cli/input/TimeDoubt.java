@@ -6,7 +6,8 @@ final class TimeDoubt extends InputException {
 
     static final String CLOCK_CHANGE = " The clocks changed at that time, so add a UTC offset, such as +01:00.";
     static final String ABBREVIATION =
-            " An abbreviation can mean several time zones, so use an offset or a name, such as" + " +02:00 or Europe/Berlin.";
+            " An abbreviation can mean several time zones, so use an offset or a name, such as"
+                    + " +02:00 or Europe/Berlin.";
 
     /** What to do if the time was typed on the command line. */
     final String hint;

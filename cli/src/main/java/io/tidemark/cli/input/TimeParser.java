@@ -157,14 +157,16 @@ final class TimeParser {
         List<String> notes = new ArrayList<>();
         firstTime.ifPresent(time -> notes.add("timestamps look like " + InputException.quote(time)));
         unit.ifPresent(name -> notes.add("timestamp unit: " + name + " since 1970"));
-        orderMatters.ifPresent(time -> notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
+        orderMatters.ifPresent(time ->
+                notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
         firstDateFromAbove.ifPresent(
                 date -> notes.add("date of the first line: " + date + ", based on earlier loads of this log"));
         if (usedZone) {
             notes.add("time zone: " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
         }
         if (!reading.repeatedHours().orders().isEmpty()) {
-            notes.add("timestamps in the repeated hour at the end of daylight saving time are resolved by" + " the order of the lines");
+            notes.add("timestamps in the repeated hour at the end of daylight saving time are resolved by"
+                    + " the order of the lines");
         }
         return notes;
     }
@@ -235,11 +237,15 @@ final class TimeParser {
         BigDecimal number = new BigDecimal(time.text());
         int index = unitOf(number)
                 .or(() -> unitOfFutureTime(line, number))
-                .orElseThrow(() -> bad(line, time, "is not a Unix time between 2001 and now, in seconds or a smaller unit.")
-                        .withExample(time.text()));
+                .orElseThrow(
+                        () -> bad(line, time, "is not a Unix time between 2001 and now, in seconds or a smaller unit.")
+                                .withExample(time.text()));
         String name = UNITS.get(index);
         if (!unit.orElse(name).equals(name)) {
-            throw bad(line, time, "is in " + name + ", but earlier timestamps are in " + unit.get() + ". Use the same unit for all.");
+            throw bad(
+                    line,
+                    time,
+                    "is in " + name + ", but earlier timestamps are in " + unit.get() + ". Use the same unit for all.");
         }
         unit = Optional.of(name);
         return toMillis(number, index);
@@ -316,7 +322,8 @@ final class TimeParser {
                     line,
                     time.text(),
                     TimeDoubt.CLOCK_CHANGE,
-                    "was skipped when the clocks changed in " + where + ". Pass --dst earlier or --dst later, or a different --zone."));
+                    "was skipped when the clocks changed in " + where
+                            + ". Pass --dst earlier or --dst later, or a different --zone."));
         }
         return options.dst.equals(Optional.of(InputOptions.Dst.LATER))
                 ? before
@@ -339,9 +346,12 @@ final class TimeParser {
                         line,
                         time.text(),
                         TimeDoubt.ABBREVIATION,
-                        "has the abbreviation " + name + ", which can mean several time zones. Pass a --zone that uses it" + ZoneSpellings.userOf(name)
+                        "has the abbreviation " + name
+                                + ", which can mean several time zones. Pass a --zone that uses it"
+                                + ZoneSpellings.userOf(name)
                                         .map(id -> ", such as --zone " + id)
-                                        .orElse("") + ". With --ignore-beside-time, the abbreviation is ignored and only --zone applies."));
+                                        .orElse("")
+                                + ". With --ignore-beside-time, the abbreviation is ignored and only --zone applies."));
     }
 
     /** With --time-format, an abbreviation needs no --zone if all zones that use it agree, as they do on SGT. */
@@ -386,7 +396,8 @@ final class TimeParser {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "has day and month in a different order than the earlier timestamps." + " Correct it, or pass --time-format and --skip-bad.");
+                    "has day and month in a different order than the earlier timestamps."
+                            + " Correct it, or pass --time-format and --skip-bad.");
         }
         isOrderProven |= fitsDayFirst != fitsMonthFirst;
     }
@@ -399,8 +410,8 @@ final class TimeParser {
         int year = lastWithoutYear
                 .map(LocalDate::getYear)
                 .or(() -> options.year.map(option -> firstYear(time, option)))
-                .orElseThrow(() ->
-                        new TimeDoubt(line, time.text(), "has no year. Specify the year of the first line with --year."));
+                .orElseThrow(() -> new TimeDoubt(
+                        line, time.text(), "has no year. Specify the year of the first line with --year."));
         int lastMonth = lastWithoutYear.map(LocalDate::getMonthValue).orElse(time.month());
         int step = Math.abs(time.month() - lastMonth) == 11 ? Integer.signum(lastMonth - time.month()) : 0;
         LocalDate date = LocalDate.of(year + step, time.month(), time.day());
@@ -408,7 +419,8 @@ final class TimeParser {
             throw new TimeDoubt(
                     line,
                     time.text(),
-                    "is more than a week earlier than the previous line, so its year is ambiguous." + " Split the file here, and load each part with its own --year.");
+                    "is more than a week earlier than the previous line, so its year is ambiguous."
+                            + " Split the file here, and load each part with its own --year.");
         }
         lastWithoutYear = Optional.of(date);
         return date;

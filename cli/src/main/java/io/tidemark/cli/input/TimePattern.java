@@ -59,7 +59,9 @@ final class TimePattern {
     TimePattern(String pattern, LocalDate today) {
         String letters = pattern.replaceAll("'[^']*'", "");
         if (FOREIGN.matcher(letters).find()) {
-            throw new InputException("--time-format takes a Java DateTimeFormatter pattern, such as 'dd/MM/yyyy HH:mm:ss'." + " The year is yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
+            throw new InputException(
+                    "--time-format takes a Java DateTimeFormatter pattern, such as 'dd/MM/yyyy HH:mm:ss'."
+                            + " The year is yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
         }
         this.latestDate = letters.matches(".*(?<![yu])(?:yy|uu)(?![yu]).*") ? today.plusYears(1) : LocalDate.MAX;
         this.lacksDay = letters.matches("[yuML\\P{L}]+");
@@ -86,8 +88,8 @@ final class TimePattern {
             }
             builder.appendPattern(pattern.substring(end));
         } catch (IllegalArgumentException e) {
-            throw new InputException(
-                    "--time-format is not a valid pattern (" + e.getMessage() + "). An example is 'dd/MM/yyyy HH:mm:ss'.");
+            throw new InputException("--time-format is not a valid pattern (" + e.getMessage()
+                    + "). An example is 'dd/MM/yyyy HH:mm:ss'.");
         }
         if (lacksDay) {
             builder.parseDefaulting(ChronoField.MONTH_OF_YEAR, 1).parseDefaulting(ChronoField.DAY_OF_MONTH, 1);
@@ -162,7 +164,8 @@ final class TimePattern {
             return new Invalid(
                     text,
                     Form.PATTERN,
-                    "has a missing or ambiguous hour. In --time-format, HH is the hour of the day," + " and MM is the month.");
+                    "has a missing or ambiguous hour. In --time-format, HH is the hour of the day,"
+                            + " and MM is the month.");
         }
         if (date != null) {
             int year = date.getYear() - (date.isAfter(latestDate) ? 100 : 0);

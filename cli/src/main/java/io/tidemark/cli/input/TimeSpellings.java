@@ -236,17 +236,20 @@ final class TimeSpellings {
 
     private Optional<String> otherRemedy(String text) {
         if (SPREADSHEET_DAYS.matcher(text).matches()) {
-            return Optional.of(
-                    "looks like a spreadsheet's serial date number." + " Format the column as a date, and save the file again.");
+            return Optional.of("looks like a spreadsheet's serial date number."
+                    + " Format the column as a date, and save the file again.");
         }
         if (isTimeOfDay(text)) {
-            return Optional.of(
-                    "has no date. If the date is in another field, list both, as in --time" + " date,time. Otherwise, pass --date.");
+            return Optional.of("has no date. If the date is in another field, list both, as in --time"
+                    + " date,time. Otherwise, pass --date.");
         }
         return at(text, 0)
                 .filter(WrittenTime::hasTimeOfDay)
-                .map(time -> "ends with " + InputException.quote(
-                                text.substring(time.text().length()).strip()) + ", which is not a known time zone. Pass --zone, and a --time-format that has this" + " text in quotes.");
+                .map(time -> "ends with "
+                        + InputException.quote(
+                                text.substring(time.text().length()).strip())
+                        + ", which is not a known time zone. Pass --zone, and a --time-format that has this"
+                        + " text in quotes.");
     }
 
     private Optional<WrittenTime> whole(String text) {

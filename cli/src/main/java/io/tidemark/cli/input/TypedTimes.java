@@ -84,7 +84,9 @@ public final class TypedTimes {
                     ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), start.toInstant())
                     : onCalendar(text, unnamed, start.toInstant());
         } catch (InputException | DateTimeException e) {
-            throw new InputException(InputException.quote(typed) + " is not a valid, unambiguous time since 1970. Use a form such as " + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? doubt.hint : ""));
+            throw new InputException(
+                    InputException.quote(typed) + " is not a valid, unambiguous time since 1970. Use a form such as "
+                            + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? doubt.hint : ""));
         }
     }
 

@@ -39,13 +39,15 @@ final class ZipContent extends InputStream {
             }
             return count;
         } catch (EOFException | ZipException _) {
-            throw new InputException("the zip file is incomplete, damaged or encrypted." + " Extract it yourself, or download or copy it again.");
+            throw new InputException("the zip file is incomplete, damaged or encrypted."
+                    + " Extract it yourself, or download or copy it again.");
         }
     }
 
     private void requireNoFurtherFile() throws IOException {
         if (openNextFile()) {
-            throw new InputException("this is a zip archive with several files, such as an Excel workbook." + " Extract the files, or export it as CSV.");
+            throw new InputException("this is a zip archive with several files, such as an Excel workbook."
+                    + " Extract the files, or export it as CSV.");
         }
     }
 

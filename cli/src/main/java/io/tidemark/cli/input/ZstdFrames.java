@@ -49,7 +49,8 @@ final class ZstdFrames extends InputStream {
             try {
                 isInFrame = !zstd.decompressDirectByteBufferStream(unpacked.clear(), packed);
             } catch (ZstdException e) {
-                throw new InputException("the zstd file is damaged, or was compressed with --long (" + e.getMessage() + "). Download or copy it again, or decompress it with zstd -d.");
+                throw new InputException("the zstd file is damaged, or was compressed with --long (" + e.getMessage()
+                        + "). Download or copy it again, or decompress it with zstd -d.");
             }
             unpacked.flip();
             if (!unpacked.hasRemaining() && hasEnded && isInFrame) {

@@ -49,7 +49,10 @@ final class DeletedRecords {
         }
         boolean hasLostFirst = first.filter(producer -> trimmed.contains(producer.partitionOf(1, file.first())))
                 .isPresent();
-        return Optional.of("  Some or all of the loaded records " + (hasLostFirst ? "are" : "may be") + " deleted from " + topic.name() + ". They will not be written to this topic again, even with --again." + " To get them back, load the file into a new topic" + (hasLostFirst ? ", or delete this topic first." : "."));
+        return Optional.of("  Some or all of the loaded records " + (hasLostFirst ? "are" : "may be") + " deleted from "
+                + topic.name() + ". They will not be written to this topic again, even with --again."
+                + " To get them back, load the file into a new topic"
+                + (hasLostFirst ? ", or delete this topic first." : "."));
     }
 
     private void readTopic() {

@@ -51,7 +51,11 @@ final class ExportedSchemaCheck {
         Optional<String> problem =
                 path.flatMap(own -> problem(own, decoder -> decoder.decode(part, input.record()), exported));
         if (problem.isPresent()) {
-            throw new CommandFailure("line " + input.line() + ": the " + (part == RecordPart.KEY ? "key" : "value") + " refers to schema " + path.orElseThrow().replaceAll(".*/", "") + ", " + problem.get() + " Import the schemas with their IDs, or register the newest one under a new subject" + " and pass that subject to " + FileSchemas.optionOf(part) + ". To load the records unchanged anyway, pass --again.");
+            throw new CommandFailure("line " + input.line() + ": the " + (part == RecordPart.KEY ? "key" : "value")
+                    + " refers to schema " + path.orElseThrow().replaceAll(".*/", "") + ", " + problem.get()
+                    + " Import the schemas with their IDs, or register the newest one under a new subject"
+                    + " and pass that subject to " + FileSchemas.optionOf(part)
+                    + ". To load the records unchanged anyway, pass --again.");
         }
     }
 
@@ -65,7 +69,8 @@ final class ExportedSchemaCheck {
                             .filter(here -> isSame(here, exported))
                             .isPresent()
                     ? Optional.empty()
-                    : Optional.of("which is a different schema in this registry, so the record would be decoded" + " differently than in the export.");
+                    : Optional.of("which is a different schema in this registry, so the record would be decoded"
+                            + " differently than in the export.");
         } catch (ApiRefusal | SchemaException e) {
             return Optional.of("which could not be compared with the schema in this registry: " + e.getMessage());
         }

@@ -62,7 +62,8 @@ final class FileEncoder {
             String advice = id == schemas.latestId()
                     ? ""
                     : " The first load of this file used that schema. Put newer records into a separate file.";
-            throw refusal.apply("this does not match schema " + id + " of " + schemas.subject() + ": " + e.getMessage() + "." + advice);
+            throw refusal.apply("this does not match schema " + id + " of " + schemas.subject() + ": " + e.getMessage()
+                    + "." + advice);
         }
     }
 }

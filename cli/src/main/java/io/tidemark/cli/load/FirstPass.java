@@ -103,7 +103,8 @@ record FirstPass(
         if (checked.bytes() < size) {
             report.warn(
                     file.path(),
-                    "the last line has no line ending yet. A later load will write it once it is" + " complete or " + until + ".");
+                    "the last line has no line ending yet. A later load will write it once it is" + " complete or "
+                            + until + ".");
         }
         return checked;
     }
@@ -142,7 +143,8 @@ record FirstPass(
             CheckedFile checked = tryCheck(file, wholeLines, true).orElseThrow(() -> e);
             report.warn(
                     file.path(),
-                    "the last line has no line ending and cannot be parsed yet, so it is skipped." + " A later load will write it once it is complete. The error was: " + e.getMessage());
+                    "the last line has no line ending and cannot be parsed yet, so it is skipped."
+                            + " A later load will write it once it is complete. The error was: " + e.getMessage());
             return checked;
         }
     }

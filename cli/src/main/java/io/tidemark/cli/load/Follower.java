@@ -356,7 +356,8 @@ final class Follower {
             return isAtRest;
         } catch (InputException | Loader.UndecidedException e) {
             if (isAtRest && e instanceof InputException && !firstPass.options().leavesOutBadRows()) {
-                throw new CommandFailure(found.path() + ": " + e.getMessage() + " To skip what cannot be read and continue, pass --skip-bad.");
+                throw new CommandFailure(found.path() + ": " + e.getMessage()
+                        + " To skip what cannot be read and continue, pass --skip-bad.");
             }
             if (isAtRest) {
                 report.warn(found.path(), e.getMessage() + " This rotated file is skipped.");

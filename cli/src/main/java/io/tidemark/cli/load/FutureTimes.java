@@ -83,8 +83,8 @@ final class FutureTimes {
 
     void reportRest() {
         if (count > reportedCount) {
-            report.print("  records too far in the future, stored with their arrival time: " + count + ", most recently on "
-                    + lastLocation);
+            report.print("  records too far in the future, stored with their arrival time: " + count
+                    + ", most recently on " + lastLocation);
             reportedCount = count;
             reportedAt = pace.now();
             reports++;

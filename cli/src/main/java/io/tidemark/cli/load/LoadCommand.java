@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
         name = "load",
         description = "write CSV, TSV, JSON or log files to a topic, keeping their timestamps",
         footer = {
-            "The topic is created if necessary. Run the command again after a failure, or when a" + " log has grown. No record is written twice.",
+            "The topic is created if necessary. Run the command again after a failure, or when a"
+                    + " log has grown. No record is written twice.",
             "",
             "  tidemark load packages docs/sample/debian-packages.log",
             "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin",
@@ -93,15 +94,15 @@ public final class LoadCommand implements Callable<Integer> {
 
     @Option(
             names = "--again",
-            description =
-                    "load a file even if the topic already has some of its records, or its schema" + " IDs refer to different schemas in this registry")
+            description = "load a file even if the topic already has some of its records, or its schema"
+                    + " IDs refer to different schemas in this registry")
     boolean again;
 
     @Option(
             names = "--equal-rows",
             paramLabel = "new|loaded",
-            description =
-                    "whether leading rows that match a loaded file are new or already loaded." + " Applies with --time now, and to a file in another directory")
+            description = "whether leading rows that match a loaded file are new or already loaded."
+                    + " Applies with --time now, and to a file in another directory")
     Optional<EqualRows> equalRows = Optional.empty();
 
     @Option(names = "--dry-run", description = "only validate the files, and print a summary of each")
@@ -128,7 +129,8 @@ public final class LoadCommand implements Callable<Integer> {
         if (follow && hasSnapshots()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--follow cannot be combined with both --equal-rows new and --time now," + " because it continues a file");
+                    "--follow cannot be combined with both --equal-rows new and --time now,"
+                            + " because it continues a file");
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
@@ -369,7 +371,8 @@ public final class LoadCommand implements Callable<Integer> {
         requireFit(checked, partitions.orElse(Integer.MAX_VALUE));
         if (keepsPartitions && partitions.isEmpty()) {
             // An export does not show empty partitions, and their number decides where producers send a key.
-            throw new CommandFailure("The topic " + topicName + " is new, so --keep-partitions requires --partitions." + " Use the partition count of the exported topic.");
+            throw new CommandFailure("The topic " + topicName + " is new, so --keep-partitions requires --partitions."
+                    + " Use the partition count of the exported topic.");
         }
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
@@ -379,7 +382,10 @@ public final class LoadCommand implements Callable<Integer> {
                 : api.hints().newTopic(topicName);
         Map<String, String> configs = TargetTopic.configsFor(summaries, follow, pace.now());
         if (api.createTopic(topicName, partitions, configs)) {
-            report.print("Created the topic " + topicName + ". Its retention is forever." + (configs.containsKey(TargetTopic.FUTURE_LIMIT) ? " It accepts any timestamp in the future." : ""));
+            report.print("Created the topic " + topicName + ". Its retention is forever."
+                    + (configs.containsKey(TargetTopic.FUTURE_LIMIT)
+                            ? " It accepts any timestamp in the future."
+                            : ""));
             if (!hint.isEmpty()) {
                 spec.commandLine().getErr().println("tidemark: the topic " + topicName + " is new." + hint);
             }

@@ -80,7 +80,10 @@ final class LoadNotes {
             if (e.status() != 403 || !e.isFromGateway()) {
                 throw e;
             }
-            throw new CommandFailure(e.getMessage() + " The topic " + TOPIC + ", which stores the checkpoints of all loads, does not exist yet." + " Someone with permission to create topics can run: tidemark topics create " + TOPIC + " --partitions 1 retention.ms=-1");
+            throw new CommandFailure(e.getMessage() + " The topic " + TOPIC
+                    + ", which stores the checkpoints of all loads, does not exist yet."
+                    + " Someone with permission to create topics can run: tidemark topics create " + TOPIC
+                    + " --partitions 1 retention.ms=-1");
         }
     }
 

@@ -49,7 +49,9 @@ final class Loader {
         private static final long serialVersionUID = 1L;
 
         UndecidedException(CheckedFile file) {
-            super("This file may be the beginning of a longer one, whose load is unfinished or whose" + " records have been deleted. Load the longer file, or pass --again to write this" + " file's records anyway." + adviceForExport(file));
+            super("This file may be the beginning of a longer one, whose load is unfinished or whose"
+                    + " records have been deleted. Load the longer file, or pass --again to write this"
+                    + " file's records anyway." + adviceForExport(file));
         }
     }
 
@@ -67,7 +69,9 @@ final class Loader {
         private static final long serialVersionUID = 1L;
 
         EqualRowsException(String problem, String newFile) {
-            super(problem + " Nothing was written from this file. If it is " + newFile + ", pass --equal-rows new. If it is the loaded file, possibly with more rows, pass" + " --equal-rows loaded.");
+            super(problem + " Nothing was written from this file. If it is " + newFile
+                    + ", pass --equal-rows new. If it is the loaded file, possibly with more rows, pass"
+                    + " --equal-rows loaded.");
         }
     }
 
@@ -123,9 +127,13 @@ final class Loader {
                 && !isOlderCopy(file, comparison)
                 && !isPipeOfOtherHost(file)) {
             String cause = comparison.isNamesakeOfOlderRelease()
-                    ? " by an older release. That file had different content or options, or that" + " release misread its timestamps. In the latter case, load it into a new topic."
+                    ? " by an older release. That file had different content or options, or that"
+                            + " release misread its timestamps. In the latter case, load it into a new topic."
                     : " with different content or options.";
-            throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause + " Nothing was written. To write all its records, including those that are already in" + " the topic, pass --again." + adviceForExport(file) + (file.hashes().first().hasOwnTime()
+            throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause
+                    + " Nothing was written. To write all its records, including those that are already in"
+                    + " the topic, pass --again." + adviceForExport(file)
+                    + (file.hashes().first().hasOwnTime()
                             ? ""
                             : " If each file is a new snapshot, pass --equal-rows new."));
         }
@@ -170,13 +178,18 @@ final class Loader {
                         .orElse(0L)
                 - comparison.loaded().map(part -> part.to().records()).orElse(0L);
         if (repeated > 0) {
-            throw new CommandFailure("This file was last loaded as a snapshot, which cannot be continued: " + Report.count(repeated) + " would be written twice. Nothing was written from this file." + " If it is a new snapshot, pass --equal-rows new. To accept the duplicates, add --again once.");
+            throw new CommandFailure("This file was last loaded as a snapshot, which cannot be continued: "
+                    + Report.count(repeated) + " would be written twice. Nothing was written from this file."
+                    + " If it is a new snapshot, pass --equal-rows new. To accept the duplicates, add --again once.");
         }
     }
 
     private static String adviceForExport(CheckedFile file) {
         return file.summary().isExport()
-                ? " If the file comes from read --cursor-file, its records are new: remove repeated" + " lines with awk '!seen[$0]++', and load it once with --again." + " Otherwise, --again duplicates the records that an earlier export also had." + " To avoid that, export with a cursor file, as described in docs/copy.md."
+                ? " If the file comes from read --cursor-file, its records are new: remove repeated"
+                        + " lines with awk '!seen[$0]++', and load it once with --again."
+                        + " Otherwise, --again duplicates the records that an earlier export also had."
+                        + " To avoid that, export with a cursor file, as described in docs/copy.md."
                 : "";
     }
 
@@ -289,7 +302,8 @@ final class Loader {
         }
         if (!isSame && !equalRows.equals(Optional.of(EqualRows.LOADED))) {
             throw new EqualRowsException(
-                    "It begins like a loaded file whose offsets are unknown, so loading its rows" + " as new also requires --again, once.",
+                    "It begins like a loaded file whose offsets are unknown, so loading its rows"
+                            + " as new also requires --again, once.",
                     "from different offsets, like the next file of a cursor");
         }
         notes.write(LoadHistory.originNote(file));
@@ -328,7 +342,9 @@ final class Loader {
             hasOldRecord = true;
             report.warn(
                     file.source().path(),
-                    "a line with the timestamp " + Instant.ofEpochMilli(records.minTimestampMs()) + " is older than the retention of " + topic.name() + ". Such lines are stored, but may be deleted immediately.");
+                    "a line with the timestamp " + Instant.ofEpochMilli(records.minTimestampMs())
+                            + " is older than the retention of " + topic.name()
+                            + ". Such lines are stored, but may be deleted immediately.");
         }
     }
 
@@ -380,8 +396,10 @@ final class Loader {
         int knownParts = history.parts().size();
         notes.readNew();
         if (history.parts().size() == knownParts) {
-            throw new DoubledException(
-                    "The topic " + topic.name() + ", or an earlier line of the file, already has the record of line " + line.get() + ". Nothing new was written from this file. To write its records anyway, pass --again." + adviceForExport(file));
+            throw new DoubledException("The topic " + topic.name()
+                    + ", or an earlier line of the file, already has the record of line " + line.get()
+                    + ". Nothing new was written from this file. To write its records anyway, pass --again."
+                    + adviceForExport(file));
         }
         return true;
     }
@@ -544,7 +562,9 @@ final class Loader {
             hasMovedRecord = true;
             report.warn(
                     file.source().path(),
-                    "records are moving to different partitions, first on line " + record.line() + ", from partition " + from + " to " + to + ". This can reorder them, so that a key ends up with an old value." + " To avoid that, load into a new topic with --keep-partitions.");
+                    "records are moving to different partitions, first on line " + record.line() + ", from partition "
+                            + from + " to " + to + ". This can reorder them, so that a key ends up with an old value."
+                            + " To avoid that, load into a new topic with --keep-partitions.");
         }
     }
 

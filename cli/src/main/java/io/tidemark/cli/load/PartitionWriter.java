@@ -149,7 +149,8 @@ final class PartitionWriter {
             stored += batch.get().offsetCount();
         }
         if (batches.hasGap()) {
-            throw new CommandFailure("Records have been deleted from the topic since this load began, so it cannot" + " determine which ones it has written. Load into a new topic.");
+            throw new CommandFailure("Records have been deleted from the topic since this load began, so it cannot"
+                    + " determine which ones it has written. Load into a new topic.");
         }
         knownOffset = batches.offset();
     }

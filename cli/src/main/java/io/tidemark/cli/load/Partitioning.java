@@ -13,7 +13,9 @@ enum Partitioning {
         private static final long serialVersionUID = 1L;
 
         MixedException(Part.Producer earlier) {
-            super("The load of this file, or of one with the same records, began " + (earlier.keepsPartitions() ? "with" : "without") + " --keep-partitions. Use the same option now, or load into a new topic.");
+            super("The load of this file, or of one with the same records, began "
+                    + (earlier.keepsPartitions() ? "with" : "without")
+                    + " --keep-partitions. Use the same option now, or load into a new topic.");
         }
     }
 
@@ -23,10 +25,15 @@ enum Partitioning {
             return;
         }
         if (records.lineWithoutPartition().isPresent()) {
-            throw new CommandFailure("line " + records.lineWithoutPartition().getAsLong() + ": --keep-partitions requires records that tidemark read has exported, with their" + " partition_id. Load such a file without --time and --key.");
+            throw new CommandFailure("line " + records.lineWithoutPartition().getAsLong()
+                    + ": --keep-partitions requires records that tidemark read has exported, with their"
+                    + " partition_id. Load such a file without --time and --key.");
         }
         if (records.highestPartition() >= partitions) {
-            throw new CommandFailure("It has records for partition " + records.highestPartition() + ", but the topic's last partition is " + (partitions - 1) + ". The topic needs as many partitions as the exported one." + " Pass --partitions to load for a new topic, or to topics configure for an existing one.");
+            throw new CommandFailure("It has records for partition " + records.highestPartition()
+                    + ", but the topic's last partition is " + (partitions - 1)
+                    + ". The topic needs as many partitions as the exported one."
+                    + " Pass --partitions to load for a new topic, or to topics configure for an existing one.");
         }
     }
 

@@ -36,7 +36,8 @@ final class PipeDrain implements AutoCloseable {
                 if (pipe.endPipe()) {
                     report.warn(
                             pipe.path(),
-                            "the pipe is still open " + WAIT.toSeconds() + " seconds after the signal. Any further output is not stored.");
+                            "the pipe is still open " + WAIT.toSeconds()
+                                    + " seconds after the signal. Any further output is not stored.");
                 }
             }
             if (!awaitStored()) {

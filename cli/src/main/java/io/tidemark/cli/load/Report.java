@@ -87,7 +87,9 @@ record Report(PrintWriter out, PrintWriter err) {
                 file,
                 "line " + line + ": "
                         + (growth == LastValue.Growth.OPEN_ROW
-                                ? "this row was loaded before its last field was complete, so it is" + " written again in full."
-                                : "this record has grown since it was loaded." + " The new text is stored as a separate record with the same timestamp."));
+                                ? "this row was loaded before its last field was complete, so it is"
+                                        + " written again in full."
+                                : "this record has grown since it was loaded."
+                                        + " The new text is stored as a separate record with the same timestamp."));
     }
 }

@@ -94,7 +94,8 @@ final class SourceFile implements AutoCloseable {
     private static SourceFile openPath(Path path) throws IOException {
         BasicFileAttributes before = Files.readAttributes(path, BasicFileAttributes.class);
         if (before.isDirectory()) {
-            throw new InputException("this is a directory. Specify the files in it, such as " + path.resolve("*.log") + ".");
+            throw new InputException(
+                    "this is a directory. Specify the files in it, such as " + path.resolve("*.log") + ".");
         }
         if (!before.isRegularFile()) {
             return copyOf(path, Files.newInputStream(path));
@@ -128,7 +129,8 @@ final class SourceFile implements AutoCloseable {
     }
 
     private static CommandFailure notCopied(IOException problem) {
-        return new CommandFailure("it cannot be copied to a temporary file (" + problem.getMessage() + "). Choose another directory with TIDEMARK_JAVA_OPTIONS=-Djava.io.tmpdir=DIRECTORY.");
+        return new CommandFailure("it cannot be copied to a temporary file (" + problem.getMessage()
+                + "). Choose another directory with TIDEMARK_JAVA_OPTIONS=-Djava.io.tmpdir=DIRECTORY.");
     }
 
     static InputException unreadable(IOException problem) {

@@ -34,7 +34,9 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         private static final long serialVersionUID = 1L;
 
         DeletedException(String name) {
-            super("The topic " + name + " was deleted during this load. A new topic with the same name may have received some" + " of the records. Load into an empty topic.");
+            super("The topic " + name
+                    + " was deleted during this load. A new topic with the same name may have received some"
+                    + " of the records. Load into an empty topic.");
         }
     }
 

@@ -46,8 +46,8 @@ final class UndatedFiles {
             lastOfLog(files.subList(0, i), file.source())
                     .filter(older -> hasOnlyTimesOfDay
                             && older.source().modified().isAfter(file.source().modified()))
-                    .ifPresent(
-                            older -> refuse(older, file, "is older according to its name, but was modified later than", "--date"));
+                    .ifPresent(older -> refuse(
+                            older, file, "is older according to its name, but was modified later than", "--date"));
         }
         List<CheckedFile> byStart = files.stream()
                 .sorted(Comparator.comparingLong(file -> file.summary().minTimestampMs()))
@@ -64,6 +64,9 @@ final class UndatedFiles {
     }
 
     private static void refuse(CheckedFile one, CheckedFile other, String relation, String option) {
-        throw new CommandFailure(SourceFile.label(one.source().path()) + " " + relation + " " + SourceFile.label(other.source().path()) + ", so their order is ambiguous. Nothing was written. Load them one by one, each with its own " + option + ".");
+        throw new CommandFailure(SourceFile.label(one.source().path()) + " " + relation + " "
+                + SourceFile.label(other.source().path())
+                + ", so their order is ambiguous. Nothing was written. Load them one by one, each with its own "
+                + option + ".");
     }
 }

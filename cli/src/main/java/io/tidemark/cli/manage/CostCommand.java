@@ -22,7 +22,9 @@ import picocli.CommandLine.Mixin;
         name = "cost",
         description = "show what the servers' requests cost on AWS, and how to pay less",
         footer = {
-            "Shows the cost by cause, the recommended provisioned capacity, the clients that cause" + " early flushes, and how much a cap on early flushes would save." + " Any server reports the cost of all servers. In a pipe, the output is one JSON object.",
+            "Shows the cost by cause, the recommended provisioned capacity, the clients that cause"
+                    + " early flushes, and how much a cap on early flushes would save."
+                    + " Any server reports the cost of all servers. In a pipe, the output is one JSON object.",
             "",
             "  tidemark cost --url https://kafka.orders.internal:8080 --user admin --ca ca.pem",
             "  tidemark cost | jq .capacity"
@@ -55,12 +57,12 @@ public final class CostCommand implements Runnable {
         printCauses(cost);
         if (!cost.isBilled()) {
             listing.note("");
-            listing.note(
-                    "This server stores its data locally, so you pay nothing." + " These prices do not predict the cost on AWS,");
+            listing.note("This server stores its data locally, so you pay nothing."
+                    + " These prices do not predict the cost on AWS,");
             listing.note("where a server batches records into fewer writes, and serves reads from a cache.");
         } else {
-            listing.note(
-                    "These are on-demand list prices. They exclude servers, storage, traffic and" + " the functions' requests.");
+            listing.note("These are on-demand list prices. They exclude servers, storage, traffic and"
+                    + " the functions' requests.");
             printServers(cost);
             printCapacity(cost);
         }
@@ -115,19 +117,23 @@ public final class CostCommand implements Runnable {
         Cost.Capacity capacity = cost.capacity();
         listing.note("");
         if (capacity == null) {
-            listing.note("Provisioned capacity can be recommended only after every server has reported for a" + " full minute.");
+            listing.note("Provisioned capacity can be recommended only after every server has reported for a"
+                    + " full minute.");
             return;
         }
         String onDemand = dollars(capacity.onDemandDollarsPerMonth());
         String fixed = dollars(capacity.fixedDollarsPerMonth());
         if (capacity.savedDollarsPerMonth().doubleValue() < MIN_SAVED_DOLLARS) {
-            listing.note("Keep on-demand capacity: DynamoDB requests cost $" + onDemand + " a month, and provisioned capacity for the peak would cost $" + fixed + ".");
+            listing.note("Keep on-demand capacity: DynamoDB requests cost $" + onDemand
+                    + " a month, and provisioned capacity for the peak would cost $" + fixed + ".");
         } else {
-            listing.note("Provisioned capacity saves $" + dollars(capacity.savedDollarsPerMonth()) + " a month: it costs $" + fixed + " instead of $" + onDemand + ". In the Terraform module:");
+            listing.note("Provisioned capacity saves $" + dollars(capacity.savedDollarsPerMonth())
+                    + " a month: it costs $" + fixed + " instead of $" + onDemand + ". In the Terraform module:");
             listing.note("  table_capacity = { write_units = "
                     + capacity.writeUnits() + ", read_units = "
                     + capacity.readUnits() + " }");
-            listing.note("If the functions serve HTTP requests or subscriptions, add the capacity units that they use.");
+            listing.note(
+                    "If the functions serve HTTP requests or subscriptions, add the capacity units that they use.");
         }
         if (cost.servers().stream()
                 .anyMatch(server -> server.seconds() < Duration.ofDays(1).toSeconds())) {
@@ -154,7 +160,8 @@ public final class CostCommand implements Runnable {
         Cost.Ceiling ceiling = cost.ceiling();
         if (ceiling.savedDollarsPerMonth().doubleValue() > 0) {
             listing.note("");
-            listing.note("A cap on early flushes would save about $" + dollars(ceiling.savedDollarsPerMonth()) + " a month: set --max-early-flushes 0, or server.max_early_flushes in the module.");
+            listing.note("A cap on early flushes would save about $" + dollars(ceiling.savedDollarsPerMonth())
+                    + " a month: set --max-early-flushes 0, or server.max_early_flushes in the module.");
             listing.note("The slowed clients would then get responses only once per commit interval.");
         }
     }

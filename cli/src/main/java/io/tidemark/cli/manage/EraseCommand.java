@@ -41,9 +41,11 @@ import picocli.CommandLine.Spec;
         name = "erase",
         description = "erase a key's records from a topic, its dead letters and its Iceberg table",
         footer = {
-            "Searches the topic, asks for confirmation, and writes a tombstone to each partition" + " that has exactly this key.",
+            "Searches the topic, asks for confirmation, and writes a tombstone to each partition"
+                    + " that has exactly this key.",
             "If the key may remain in dead letters or in the Iceberg table, the command fails and" + " says where.",
-            "Values and headers are not searched, so a dead letter without a key remains," + " including its error message.",
+            "Values and headers are not searched, so a dead letter without a key remains,"
+                    + " including its error message.",
             "",
             "  tidemark erase customers --key c-17"
         })
@@ -64,7 +66,10 @@ public final class EraseCommand implements Callable<Integer> {
             description = "the key, exactly as it is stored")
     Optional<String> text = Optional.empty();
 
-    @Option(names = "--key-base64", paramLabel = "BYTES", description = "the key in base64, if it is binary or has a schema")
+    @Option(
+            names = "--key-base64",
+            paramLabel = "BYTES",
+            description = "the key in base64, if it is binary or has a schema")
     Optional<String> base64 = Optional.empty();
 
     @Mixin
@@ -131,7 +136,9 @@ public final class EraseCommand implements Callable<Integer> {
                 throw e;
             }
             throw new CommandFailure(e.getMessage() + e.hint()
-                    + " If it was deleted, its backups, Iceberg table and dead letters may still" + " contain the key. To erase it there, create an empty topic with that name," + " and repeat this command.");
+                    + " If it was deleted, its backups, Iceberg table and dead letters may still"
+                    + " contain the key. To erase it there, create an empty topic with that name,"
+                    + " and repeat this command.");
         }
         return configs;
     }
@@ -158,13 +165,14 @@ public final class EraseCommand implements Callable<Integer> {
             if (!e.refusesUnknownField()) {
                 throw e;
             }
-            listing.summarize(
-                    "The API is older than this CLI, and does not record erasures." + " Erase this key again after a restore.");
+            listing.summarize("The API is older than this CLI, and does not record erasures."
+                    + " Erase this key again after a restore.");
         }
     }
 
     private void announceTombstones(ApiClient api) {
-        listing.summarize("Consumers and workers will receive a tombstone (a record without a value) in each" + " partition that has the key.");
+        listing.summarize("Consumers and workers will receive a tombstone (a record without a value) in each"
+                + " partition that has the key.");
         TopicLeftovers.filtersAgainstTombstones(topic, api).forEach(listing::summarize);
     }
 
@@ -173,7 +181,9 @@ public final class EraseCommand implements Callable<Integer> {
             throws InterruptedException {
         Map<Integer, Long> tombstones = new TreeMap<>();
         partitions.forEach(partition -> tombstones.put(partition, writeTombstone(copies, partition)));
-        listing.summarize("Wrote a tombstone to each of these partitions: " + partitions + ". Readers still get the earlier values until maintenance removes them." + " \"tidemark topics describe\" shows the progress.");
+        listing.summarize("Wrote a tombstone to each of these partitions: " + partitions
+                + ". Readers still get the earlier values until maintenance removes them."
+                + " \"tidemark topics describe\" shows the progress.");
         if (awaitsDeadLetters) {
             Thread.sleep(DEAD_LETTER_TIME);
         }
@@ -193,7 +203,8 @@ public final class EraseCommand implements Callable<Integer> {
             return text.map(Bytes::utf8)
                     .orElseGet(() -> Bytes.wrap(Base64.getDecoder().decode(base64.orElseThrow())));
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--key-base64 is not valid base64. For example, the key tea is dGVh");
+            throw new ParameterException(
+                    spec.commandLine(), "--key-base64 is not valid base64. For example, the key tea is dGVh");
         }
     }
 
@@ -212,15 +223,19 @@ public final class EraseCommand implements Callable<Integer> {
                     "records");
         }
         found.spellings()
-                .forEach((other, words) -> listing.summarize(words + " remains, with " + count(found.partitionsOf(other)) + ". If it is the same person, run: " + commandFor(topic, other)));
+                .forEach(
+                        (other, words) -> listing.summarize(words + " remains, with " + count(found.partitionsOf(other))
+                                + ". If it is the same person, run: " + commandFor(topic, other)));
         if (found.unreadSpellings() > 0) {
-            listing.summarize(
-                    "Another spelling remains in " + PartitionRange.count(found.unreadSpellings()) + ", too large for the HTTP API. \"tidemark read --key\" shows the offsets, and" + " a Kafka client can show the key.");
+            listing.summarize("Another spelling remains in " + PartitionRange.count(found.unreadSpellings())
+                    + ", too large for the HTTP API. \"tidemark read --key\" shows the offsets, and"
+                    + " a Kafka client can show the key.");
         }
-        listing.summarize(
-                "Keys that differ in case, or that only contain this key, are not erased." + " \"tidemark read --grep TEXT -i\" finds them.");
-        listing.summarize(
-                "Copies remain in your own backups and replicas." + " On AWS, DynamoDB's backup keeps them for another 35 days, and a versioned bucket" + " keeps them for bucket_noncurrent_days.");
+        listing.summarize("Keys that differ in case, or that only contain this key, are not erased."
+                + " \"tidemark read --grep TEXT -i\" finds them.");
+        listing.summarize("Copies remain in your own backups and replicas."
+                + " On AWS, DynamoDB's backup keeps them for another 35 days, and a versioned bucket"
+                + " keeps them for bucket_noncurrent_days.");
     }
 
     private String commandFor(String target, Bytes key) {
@@ -244,7 +259,8 @@ public final class EraseCommand implements Callable<Integer> {
             ObjectNode body = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
             return copies.send(topic, body, PartitionErasure.class).offset();
         } catch (CommandFailure e) {
-            throw new CommandFailure("The key was not erased from partition " + partition + " or later partitions, so run the command again. " + e.getMessage());
+            throw new CommandFailure("The key was not erased from partition " + partition
+                    + " or later partitions, so run the command again. " + e.getMessage());
         }
     }
 }

@@ -29,9 +29,11 @@ record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) 
         String start = lines.isEmpty() ? "The" : "If that ends soon, the";
         String key = tombstone.compareTo(NEVER) < 0
                 ? "will be gone by " + shown(values.plus(tombstone)) + "."
-                : "is kept forever. To remove it, run: tidemark topics configure " + topic + " " + TOMBSTONE_TIME + "=1d";
+                : "is kept forever. To remove it, run: tidemark topics configure " + topic + " " + TOMBSTONE_TIME
+                        + "=1d";
         lines.add(start + " values will be gone by " + shown(values) + ". The key " + key);
-        lines.add("This assumes that maintenance has no backlog. A data directory takes one more day, and a" + " sweep_grace_minutes above 24 hours also adds time.");
+        lines.add("This assumes that maintenance has no backlog. A data directory takes one more day, and a"
+                + " sweep_grace_minutes above 24 hours also adds time.");
         return lines;
     }
 

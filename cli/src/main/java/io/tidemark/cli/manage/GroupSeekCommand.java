@@ -58,8 +58,8 @@ final class GroupSeekCommand implements Runnable {
             names = {"-o", "--offset", "--to-offset"},
             paramLabel = "N",
             converter = TypedOffset.Converter.class,
-            description =
-                    "the offset of the next record to read. To move in every partition, use start," + " end, or -5 for five records before the end")
+            description = "the offset of the next record to read. To move in every partition, use start,"
+                    + " end, or -5 for five records before the end")
     Optional<TypedOffset> offset = Optional.empty();
 
     @Option(

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
         subcommands = GroupSeekCommand.class,
         addMethodSubcommands = false,
         footer = {
-            "Consumer groups require a server. On Lambda, only configure works." + " A server with --table also needs --advertise.",
+            "Consumer groups require a server. On Lambda, only configure works."
+                    + " A server with --table also needs --advertise.",
             "",
             "  tidemark groups lag billing",
             "  tidemark groups configure billing consumer.session.timeout.ms=20000",
@@ -77,7 +78,8 @@ public final class GroupsCommand implements Runnable {
         listing.note("The group is " + PartitionRange.count(total) + " behind."
                 + (withoutCommit == 0
                         ? ""
-                        : " Partitions without a committed offset, in which all records count as lag: " + withoutCommit + "."));
+                        : " Partitions without a committed offset, in which all records count as lag: " + withoutCommit
+                                + "."));
     }
 
     @Command(description = "change a group's configs, or show them if no change is given")

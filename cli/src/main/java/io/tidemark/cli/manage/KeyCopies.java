@@ -92,7 +92,9 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             }
             if (visited.size() == visitedBefore) {
                 if (candidates.hasHidden()) {
-                    failures.add("The key may remain in dead letters that you cannot access." + " You need read and delete permissions for the topics that begin with \"dlq.\" or \"" + topic + ".\".");
+                    failures.add("The key may remain in dead letters that you cannot access."
+                            + " You need read and delete permissions for the topics that begin with \"dlq.\" or \""
+                            + topic + ".\".");
                 }
                 failures.addAll(failedSearches);
                 failures.addAll(visitOtherTables(candidates, visited, action));
@@ -120,7 +122,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         List<String> failures = new ArrayList<>();
         for (String name : candidates.withTable()) {
             if (!candidates.withDeadLetters().contains(name) && DeadLetterNames.descendsFrom(name, topic)) {
-                failures.add("The key may remain in the table of the deleted topic " + name + ". Drop that table, or recreate the topic. Then repeat this command.");
+                failures.add("The key may remain in the table of the deleted topic " + name
+                        + ". Drop that table, or recreate the topic. Then repeat this command.");
             } else if (isShared(name)) {
                 try {
                     action.accept(new Copy(name, Set.of(), true, origins));
@@ -156,11 +159,13 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 }
             });
             origins.values().forEach(others::addAll);
-            boolean hasRecordsFromSources = others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
+            boolean hasRecordsFromSources =
+                    others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
             others.removeAll(sources);
             others.remove(name);
             if (hasRecordsFromSources && !others.isEmpty()) {
-                throw new CommandFailure("That topic also has records with this key from " + String.join(", ", others) + ".");
+                throw new CommandFailure(
+                        "That topic also has records with this key from " + String.join(", ", others) + ".");
             }
             boolean isRelated = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
             origins.values().removeIf(Set::isEmpty);
@@ -215,7 +220,8 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
             step.run();
         } catch (CommandFailure e) {
             String location = name.equals(topic) ? "the table of " + name : name;
-            leftovers.add("The key may remain in " + location + ". " + e.getMessage() + " To erase all of the key's records there, run: " + commandFor.apply(name));
+            leftovers.add("The key may remain in " + location + ". " + e.getMessage()
+                    + " To erase all of the key's records there, run: " + commandFor.apply(name));
         }
     }
 

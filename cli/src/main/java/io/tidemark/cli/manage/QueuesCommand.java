@@ -131,7 +131,9 @@ public final class QueuesCommand implements Runnable {
         }
         long dead = queue.partitions().stream().mapToLong(QueuePartition::dead).sum();
         if (dead > 0) {
-            listing.note("Records waiting to be written to the dead-letter topic: " + dead + ". If this number does not go down, that topic is rejecting them." + " See the server's or function's log for the reason.");
+            listing.note("Records waiting to be written to the dead-letter topic: " + dead
+                    + ". If this number does not go down, that topic is rejecting them."
+                    + " See the server's or function's log for the reason.");
         }
     }
 
@@ -148,15 +150,17 @@ public final class QueuesCommand implements Runnable {
                             names = "--dead-letters",
                             paramLabel = "true|false",
                             arity = "1",
-                            description =
-                                    "write records that workers reject or repeatedly fail on to" + " the dead-letter topic dlq.GROUP." + " A group's additional queues use a topic whose name begins" + " with that (default: true)")
+                            description = "write records that workers reject or repeatedly fail on to"
+                                    + " the dead-letter topic dlq.GROUP."
+                                    + " A group's additional queues use a topic whose name begins"
+                                    + " with that (default: true)")
                     Optional<Boolean> deadLetters,
             @Option(
                             names = "--retry-backoff-ms",
                             paramLabel = "N",
                             converter = Milliseconds.class,
-                            description =
-                                    "delay before a released record is redelivered, such as 30s;" + " it doubles with each delivery (default: 10s)")
+                            description = "delay before a released record is redelivered, such as 30s;"
+                                    + " it doubles with each delivery (default: 10s)")
                     Optional<Duration> retryBackoff,
             @Mixin ZoneOption times) {
         NewQueue body = new NewQueue(
@@ -181,7 +185,8 @@ public final class QueuesCommand implements Runnable {
             describeSkippedRecords(api, queue).forEach(listing::say);
         }
         if (queue.retryBackoffMs() == 0 && retryBackoff.isEmpty()) {
-            listing.warn("The group has no retry backoff, so failed records are redelivered immediately." + " Also check its share.isolation.level.");
+            listing.warn("The group has no retry backoff, so failed records are redelivered immediately."
+                    + " Also check its share.isolation.level.");
         }
         sayIfBackoffDiffers(queue, retryBackoff);
     }
@@ -217,7 +222,9 @@ public final class QueuesCommand implements Runnable {
                 .sum();
     }
 
-    @Command(description = "receive records from one partition, as a worker does; each call counts as a delivery attempt")
+    @Command(
+            description =
+                    "receive records from one partition, as a worker does; each call counts as a delivery attempt")
     void receive(
             @Mixin Name name,
             @Option(
@@ -236,13 +243,14 @@ public final class QueuesCommand implements Runnable {
             @Option(
                             names = "--then",
                             paramLabel = "accept|release|reject",
-                            description =
-                                    "how to acknowledge the records after printing them (default:" + " not at all, so they are redelivered when their lock expires)")
+                            description = "how to acknowledge the records after printing them (default:"
+                                    + " not at all, so they are redelivered when their lock expires)")
                     Optional<Outcome> then,
             @Option(
                             names = "--reason",
                             paramLabel = "TEXT",
-                            description = "with --then: the reason for the failure, which is stored in the dead letters")
+                            description =
+                                    "with --then: the reason for the failure, which is stored in the dead letters")
                     Optional<String> reason) {
         ApiClient api = connection.connect();
         DeliveryQuery query = new DeliveryQuery(
@@ -265,7 +273,8 @@ public final class QueuesCommand implements Runnable {
                 "key",
                 "value");
         if (received.full()) {
-            listing.note("The queue has more records, but a partition has reached its limit of held and waiting records.");
+            listing.note(
+                    "The queue has more records, but a partition has reached its limit of held and waiting records.");
         }
         if (then.isPresent() && !records.isEmpty()) {
             acknowledge(api, name, records, then.get(), reason);
@@ -285,7 +294,8 @@ public final class QueuesCommand implements Runnable {
     private static void acknowledge(
             ApiClient api, Name name, List<JsonNode> records, Outcome outcome, Optional<String> reason) {
         if (outcome == Outcome.ACCEPT && records.stream().anyMatch(record -> record.has("too_large"))) {
-            throw new CommandFailure("A record is too large for HTTP, so it was delivered without its content. Nothing was accepted.");
+            throw new CommandFailure(
+                    "A record is too large for HTTP, so it was delivered without its content. Nothing was accepted.");
         }
         List<AcknowledgementData> all = records.stream()
                 .map(record -> record.path("lock").asText())
@@ -316,7 +326,9 @@ public final class QueuesCommand implements Runnable {
                 listing);
     }
 
-    @Command(name = "set-function", description = "set the function that a queue invokes, or change individual settings")
+    @Command(
+            name = "set-function",
+            description = "set the function that a queue invokes, or change individual settings")
     void setFunction(
             @Mixin Name name,
             @Option(
@@ -338,7 +350,8 @@ public final class QueuesCommand implements Runnable {
                             names = "--decode",
                             paramLabel = "true|false",
                             arity = "1",
-                            description = "decode keys and values that have a schema, and pass them to the" + " function as JSON")
+                            description = "decode keys and values that have a schema, and pass them to the"
+                                    + " function as JSON")
                     Optional<Boolean> decode) {
         ApiClient api = connection.connect();
         Optional<QueueFunctionData> current =
@@ -354,7 +367,8 @@ public final class QueuesCommand implements Runnable {
                 api.call(ApiCall.json("PUT", name.path() + "/function", body).repeatable(), QueueData.class);
         listing.say(
                 pauseOf(queue).isPaused()
-                        ? "The function of " + name.group + " is set, and stays paused until you run tidemark queues resume."
+                        ? "The function of " + name.group
+                                + " is set, and stays paused until you run tidemark queues resume."
                         : "The queue " + name.group + " now invokes the function.");
     }
 
@@ -381,11 +395,12 @@ public final class QueuesCommand implements Runnable {
     @Command(description = "send a queue's dead letters to its function again")
     void redrive(@Mixin Name name) {
         QueueData queue = control(connection.connect(), name, "redrive");
-        listing.say(
-                queue.warning()
-                        .orElse(
-                                "Checking " + queue.deadLetterTopic() + ". The function gets only the dead letters from " + queue.topicName() + " that no earlier redrive has sent, if there are any." + " Run tidemark queues describe to see the progress."));
-        listing.say("A redrive does not acknowledge dead letters. They remain available in the queue " + name.group + " of " + queue.deadLetterTopic() + ", whose workers would process them again.");
+        listing.say(queue.warning()
+                .orElse("Checking " + queue.deadLetterTopic() + ". The function gets only the dead letters from "
+                        + queue.topicName() + " that no earlier redrive has sent, if there are any."
+                        + " Run tidemark queues describe to see the progress."));
+        listing.say("A redrive does not acknowledge dead letters. They remain available in the queue " + name.group
+                + " of " + queue.deadLetterTopic() + ", whose workers would process them again.");
     }
 
     private static QueueData control(ApiClient api, Name name, String action) {

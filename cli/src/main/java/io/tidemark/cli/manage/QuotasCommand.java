@@ -32,7 +32,8 @@ import picocli.CommandLine.TypeConversionException;
         description = "list, set and remove quotas, which limit how fast a user writes and reads",
         addMethodSubcommands = false,
         footer = {
-            "A quota applies to each server separately. The name '*' sets the default, which" + " applies to every user or client id that has no quota of its own.",
+            "A quota applies to each server separately. The name '*' sets the default, which"
+                    + " applies to every user or client id that has no quota of its own.",
             "",
             "  tidemark quotas set shop --producer-byte-rate 1MB",
             "  tidemark quotas set '*' --consumer-byte-rate 5MB",

@@ -23,7 +23,9 @@ import picocli.CommandLine.Option;
 final class SeekOptions {
     private static final List<Consent> SKIP = List.of(Consent.SKIP_RECORDS);
 
-    @Option(names = "--dry-run", description = "show how many records would be skipped and read again, without changing anything")
+    @Option(
+            names = "--dry-run",
+            description = "show how many records would be skipped and read again, without changing anything")
     boolean dryRun;
 
     @Mixin

@@ -72,7 +72,10 @@ public final class SubscriptionsCommand implements Runnable {
 
     /** The settings that can change. */
     static final class Settings {
-        @Option(names = "--function", paramLabel = "FUNCTION", description = "the ARN of a Lambda function, or a URL for a local server")
+        @Option(
+                names = "--function",
+                paramLabel = "FUNCTION",
+                description = "the ARN of a Lambda function, or a URL for a local server")
         Optional<String> function = Optional.empty();
 
         @Option(names = "--batch-size", paramLabel = "N", description = "maximum number of records per invocation")
@@ -98,8 +101,8 @@ public final class SubscriptionsCommand implements Runnable {
         @Option(
                 names = "--filters",
                 paramLabel = "JSON",
-                description =
-                        "deliver only records that match one of these Lambda event filter" + " patterns; [] delivers all records")
+                description = "deliver only records that match one of these Lambda event filter"
+                        + " patterns; [] delivers all records")
         Optional<String> filters = Optional.empty();
 
         @Option(
@@ -183,7 +186,8 @@ public final class SubscriptionsCommand implements Runnable {
         long offsets =
                 subscription.replay().map(SubscriptionData.Replay::heldBack).orElse(0L);
         if (offsets > 0) {
-            listing.warn("The replay is waiting for an open transaction, and will then also send the records" + " that the transaction holds back. Offsets that are held back: " + offsets + ".");
+            listing.warn("The replay is waiting for an open transaction, and will then also send the records"
+                    + " that the transaction holds back. Offsets that are held back: " + offsets + ".");
         }
     }
 
@@ -238,7 +242,8 @@ public final class SubscriptionsCommand implements Runnable {
         ApiClient api = connection.connect();
         if (api.exists(name.path())) {
             throw new CommandFailure(
-                    "The subscription " + name.name + " already exists. Change it with tidemark subscriptions configure" + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
+                    "The subscription " + name.name + " already exists. Change it with tidemark subscriptions configure"
+                            + (start.isEmpty() ? "." : ", and move it with tidemark subscriptions seek."));
         }
         api.bytes(ApiCall.json("PUT", name.path(), body).repeatable());
         listing.say("Created the subscription " + name.name + ".");
@@ -291,7 +296,9 @@ public final class SubscriptionsCommand implements Runnable {
         act(name, "redrive", "Sending the dead letters of");
     }
 
-    @Command(description = "send the records in a time range to the function again, while new records continue to be delivered")
+    @Command(
+            description =
+                    "send the records in a time range to the function again, while new records continue to be delivered")
     void replay(
             @Mixin Name name,
             @Mixin ReplayOptions selection,
@@ -304,7 +311,8 @@ public final class SubscriptionsCommand implements Runnable {
         ApiClient api = connection.connect();
         RecordCount count = selection.count(api, name.topic, fields);
         if (count.records() == 0 && !count.isHeldBack()) {
-            throw new CommandFailure("There are no matching records from " + fields.get("from") + " to " + fields.getOrDefault("to", "now") + ". Nothing was replayed.");
+            throw new CommandFailure("There are no matching records from " + fields.get("from") + " to "
+                    + fields.getOrDefault("to", "now") + ". Nothing was replayed.");
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         fields.forEach((field, text) ->
@@ -342,12 +350,15 @@ public final class SubscriptionsCommand implements Runnable {
         long deadLetters = sum(done, SubscriptionProgress::deadLetters);
         long skipped = sum(done, SubscriptionProgress::skipped);
         if (deadLetters + skipped > 0) {
-            throw new CommandFailure("The replay has finished, but some records were not delivered. New dead letters in " + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + deadLetters + ". Offsets that were deleted before delivery: " + skipped + ".");
+            throw new CommandFailure(
+                    "The replay has finished, but some records were not delivered. New dead letters in "
+                            + DeadLetterNames.forSubscription(owner.topic, owner.name) + ": " + deadLetters
+                            + ". Offsets that were deleted before delivery: " + skipped + ".");
         }
         long handled = done.replay().orElseThrow().handled();
         if (handled == 0) {
-            throw new CommandFailure(
-                    "The replay sent no records. All of them were excluded by the filters of " + owner.name + ", or by an erasure.");
+            throw new CommandFailure("The replay sent no records. All of them were excluded by the filters of "
+                    + owner.name + ", or by an erasure.");
         }
         listing.say("The replay is done. The function has handled " + PartitionRange.count(handled) + ".");
     }
@@ -357,7 +368,8 @@ public final class SubscriptionsCommand implements Runnable {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
         if (!DeadLetterNames.isForSubscription(name.topic) && !name.name.endsWith("-replay")) {
-            listing.summarize("Its dead letters, if any, are kept in the topic " + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
+            listing.summarize("Its dead letters, if any, are kept in the topic "
+                    + DeadLetterNames.forSubscription(name.topic, name.name) + ".");
         }
     }
 

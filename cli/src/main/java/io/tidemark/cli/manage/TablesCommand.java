@@ -43,7 +43,8 @@ import picocli.CommandLine.Parameters;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TablesCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-    private static final String WHO_COPIES = "A local server updates tables during each maintenance run." + " On AWS, a function updates them, if the Terraform module's \"tables\" input is set.";
+    private static final String WHO_COPIES = "A local server updates tables during each maintenance run."
+            + " On AWS, a function updates them, if the Terraform module's \"tables\" input is set.";
 
     @Mixin
     Listing listing;
@@ -80,10 +81,13 @@ public final class TablesCommand implements Runnable {
         listing.note("");
         int held = table.heldPartitions();
         if (held > 0) {
-            listing.note("Data is held: retention or compaction is waiting for this table in " + held + (held == 1 ? " partition" : " partitions") + ", for at most " + TopicConfig.TABLE_MAX_HOLD_MS + ".");
+            listing.note("Data is held: retention or compaction is waiting for this table in " + held
+                    + (held == 1 ? " partition" : " partitions") + ", for at most " + TopicConfig.TABLE_MAX_HOLD_MS
+                    + ".");
         }
         if (!refused(table).isEmpty()) {
-            listing.note("Spark cannot read these columns: " + refused(table) + ". " + (table.repairing()
+            listing.note("Spark cannot read these columns: " + refused(table) + ". "
+                    + (table.repairing()
                             ? "A repair is replacing them."
                             : "To replace them: tidemark tables repair " + topic));
         }
@@ -100,7 +104,9 @@ public final class TablesCommand implements Runnable {
             @Option(
                             names = "--columns",
                             paramLabel = "COLUMNS",
-                            description = "the complete list of typed columns, each as NAME TYPE [/PATH]," + " separated by commas. Types: string, long, double, decimal(P,S)," + " boolean, timestamp, timestamp(ZONE)")
+                            description = "the complete list of typed columns, each as NAME TYPE [/PATH],"
+                                    + " separated by commas. Types: string, long, double, decimal(P,S),"
+                                    + " boolean, timestamp, timestamp(ZONE)")
                     Optional<String> columns,
             @Option(
                             names = "--from-schema",
@@ -117,8 +123,8 @@ public final class TablesCommand implements Runnable {
     }
 
     @Command(
-            description =
-                    "stop copying, but keep the rows; asks for confirmation if retention or" + " compaction could then delete records that have not been copied")
+            description = "stop copying, but keep the rows; asks for confirmation if retention or"
+                    + " compaction could then delete records that have not been copied")
     void pause(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         api.bytes(ApiCall.get(path(topic))); // fails if there is no table
@@ -190,8 +196,9 @@ public final class TablesCommand implements Runnable {
         TableData table = api.get(path(topic), TableData.class);
         while (table.repairing()) {
             if (Instant.now().isAfter(end)) {
-                throw new CommandFailure(
-                        "The repair has not finished after " + patience.timeout.toSeconds() + " s. It continues in the next table updates. " + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
+                throw new CommandFailure("The repair has not finished after " + patience.timeout.toSeconds()
+                        + " s. It continues in the next table updates. "
+                        + (table.lastError().isEmpty() ? WHO_COPIES : "Last error: " + table.lastError()));
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
             table = api.get(path(topic), TableData.class);

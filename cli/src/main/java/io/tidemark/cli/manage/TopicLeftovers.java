@@ -38,8 +38,8 @@ final class TopicLeftovers {
                 "Its Iceberg table is kept, if it has one.",
                 () -> api.find(ApiCall.topicPath(topic) + "/table", TableData.class).stream()
                         .filter(table -> table.state() != TableData.State.DROPPING)
-                        .map(table ->
-                                "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic + "` deletes it.")
+                        .map(table -> "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic
+                                + "` deletes it.")
                         .toList());
     }
 
@@ -64,7 +64,9 @@ final class TopicLeftovers {
                                 && found.filters().stream()
                                         .map(Object::toString)
                                         .noneMatch(TOMBSTONES::equals))
-                        .map(found -> "The subscription " + found.subscriptionName() + " has filters that may exclude the tombstone." + " If its function must receive it, first add the pattern " + TOMBSTONES + " to them.")
+                        .map(found -> "The subscription " + found.subscriptionName()
+                                + " has filters that may exclude the tombstone."
+                                + " If its function must receive it, first add the pattern " + TOMBSTONES + " to them.")
                         .toList());
     }
 

@@ -143,7 +143,8 @@ public final class TopicsCommand implements Runnable {
         ApiClient api = connection.connect();
         boolean isNew = api.createTopic(topic, partitions, values);
         if (!isNew) {
-            throw new CommandFailure("The topic " + topic + " already exists. Change it with tidemark topics configure.");
+            throw new CommandFailure(
+                    "The topic " + topic + " already exists. Change it with tidemark topics configure.");
         }
         listing.say("Created the topic " + topic + ". Its retention is " + retentionOf(api, topic) + ".");
     }
@@ -161,8 +162,8 @@ public final class TopicsCommand implements Runnable {
     }
 
     @Command(
-            description =
-                    "change a topic's configs, or add partitions." + " A change that can delete data or move keys requires confirmation, or --yes" + " in a script")
+            description = "change a topic's configs, or add partitions."
+                    + " A change that can delete data or move keys requires confirmation, or --yes" + " in a script")
     void configure(
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config to set") @Nullable
@@ -172,7 +173,8 @@ public final class TopicsCommand implements Runnable {
             @Option(
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
-                            description = "increase the number of partitions to N; keys then map to different partitions")
+                            description =
+                                    "increase the number of partitions to N; keys then map to different partitions")
                     Optional<Integer> partitions,
             @Mixin Confirmation confirmation) {
         ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
@@ -193,7 +195,8 @@ public final class TopicsCommand implements Runnable {
     }
 
     @Command(
-            description = "delete a topic with its records, subscriptions and committed offsets; its Iceberg" + " table, dead letters, schemas and ACLs are kept")
+            description = "delete a topic with its records, subscriptions and committed offsets; its Iceberg"
+                    + " table, dead letters, schemas and ACLs are kept")
     void delete(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         confirmation.require(() -> {

@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
         name = "trim",
         description = "delete the records before a time or an offset",
         footer = {
-            "Each partition keeps its first record at or after the time, and every record that was" + " written after it.",
+            "Each partition keeps its first record at or after the time, and every record that was"
+                    + " written after it.",
             "If older records remain as a result, the command counts them and exits with status 1.",
             "",
             "  tidemark topics trim orders --before -30d --dry-run",
@@ -127,7 +128,9 @@ final class TrimCommand implements Runnable {
             String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
             if (isAheadOfTable(api, cuts)) {
                 confirmation.requireConsent(
-                        "Not all of these records have been copied to the Iceberg table." + " To keep them as rows, enable the table if it is paused, and run:" + " tidemark tables wait " + topic + ".",
+                        "Not all of these records have been copied to the Iceberg table."
+                                + " To keep them as rows, enable the table if it is paused, and run:"
+                                + " tidemark tables wait " + topic + ".",
                         question);
             } else if (time.filter(Instant.now()::isBefore).isPresent()) {
                 confirmation.requireConsent("The time " + time.orElseThrow() + " is in the future.", question);
@@ -167,7 +170,10 @@ final class TrimCommand implements Runnable {
         if (remaining > 0) {
             String amount = PartitionRange.count(remaining) + " from before " + before.orElseThrow();
             throw new CommandFailure((dryRun ? "The topic would keep at least " : "The topic still has ") + amount
-                    + ". A trim deletes only the beginning of a partition, and stops at its first" + " record from that time or later. Older records that were written after that" + " one are kept. To delete them too, specify a later time or --before-offset," + " which also deletes the newer records in between.");
+                    + ". A trim deletes only the beginning of a partition, and stops at its first"
+                    + " record from that time or later. Older records that were written after that"
+                    + " one are kept. To delete them too, specify a later time or --before-offset,"
+                    + " which also deletes the newer records in between.");
         }
     }
 

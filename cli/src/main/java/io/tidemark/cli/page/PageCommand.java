@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
         name = "page",
         description = "serve the web UI on this machine, for a deployment without a server",
         footer = {
-            "The web UI uses your credentials. Do not share the printed URL, because its token" + " gives access to them.",
+            "The web UI uses your credentials. Do not share the printed URL, because its token"
+                    + " gives access to them.",
             "",
             "  tidemark page --url https://abc123.execute-api.eu-central-1.amazonaws.com"
         })
@@ -25,7 +26,10 @@ public final class PageCommand implements Runnable {
     @Spec
     CommandSpec spec;
 
-    @Option(names = "--port", paramLabel = "N", description = "the port to listen on at 127.0.0.1 (default: a free port)")
+    @Option(
+            names = "--port",
+            paramLabel = "N",
+            description = "the port to listen on at 127.0.0.1 (default: a free port)")
     int port;
 
     @Mixin
@@ -43,7 +47,8 @@ public final class PageCommand implements Runnable {
                     .println(
                             "The page is ready at " + PageRelay.start(api, port).address());
         } catch (IOException e) {
-            throw new CommandFailure("The port " + port + " cannot be opened: " + e.getMessage() + ". Omit --port to use a free port.");
+            throw new CommandFailure(
+                    "The port " + port + " cannot be opened: " + e.getMessage() + ". Omit --port to use a free port.");
         }
     }
 }

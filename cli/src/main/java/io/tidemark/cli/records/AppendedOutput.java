@@ -113,7 +113,9 @@ final class AppendedOutput {
             }
             return cause;
         } catch (IOException e) {
-            return new CommandFailure(cause.getMessage() + "; the output file could not be truncated either. Truncate it to " + size + " bytes before the next run.");
+            return new CommandFailure(
+                    cause.getMessage() + "; the output file could not be truncated either. Truncate it to " + size
+                            + " bytes before the next run.");
         }
     }
 

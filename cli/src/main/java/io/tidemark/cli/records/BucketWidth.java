@@ -19,7 +19,8 @@ import picocli.CommandLine.TypeConversionException;
  *     milliseconds
  */
 record BucketWidth(String text, ChronoUnit unit) {
-    static final String DESCRIPTION = "minute, hour, day, week, month or year, or a duration of less than a day such as 5m";
+    static final String DESCRIPTION =
+            "minute, hour, day, week, month or year, or a duration of less than a day such as 5m";
 
     private static Optional<BucketWidth> of(String text) {
         return BucketParser.parse(text, ZoneOffset.UTC)

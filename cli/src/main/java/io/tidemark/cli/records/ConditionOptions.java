@@ -36,13 +36,14 @@ final class ConditionOptions {
             names = "--where",
             paramLabel = "CONDITION",
             converter = WhereConverter.class,
-            description = "only records whose fields meet this condition, such as city=Oslo, 'url=/api/*' or" + " 'sum>100'. Combine conditions with \"and\" and \"or\"." + " If the option is repeated, a record must meet each one")
+            description = "only records whose fields meet this condition, such as city=Oslo, 'url=/api/*' or"
+                    + " 'sum>100'. Combine conditions with \"and\" and \"or\"."
+                    + " If the option is repeated, a record must meet each one")
     List<Condition.AnyOf> where = new ArrayList<>();
 
     @Option(
             names = "--where-ignore-case",
-            description =
-                    "make = in --where case-insensitive. Cannot be combined with != or key=")
+            description = "make = in --where case-insensitive. Cannot be combined with != or key=")
     boolean ignoresCase;
 
     @Option(
@@ -98,7 +99,8 @@ final class ConditionOptions {
     void check() {
         parse.check();
         if (ignoresCase && where.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--where-ignore-case requires --where. For --grep, use -i");
+            throw new ParameterException(
+                    spec.commandLine(), "--where-ignore-case requires --where. For --grep, use -i");
         }
         try {
             together().check(decimalMark.equals(Optional.of(Mark.COMMA)));

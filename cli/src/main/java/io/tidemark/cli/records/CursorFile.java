@@ -37,10 +37,13 @@ final class CursorFile implements AutoCloseable {
                 throw new CommandFailure("--cursor-file requires a regular file, but " + typed + " is not one.");
             }
             if (output.goesTo(path) || output.goesTo(sibling(".new")) || output.goesTo(sibling(".lock"))) {
-                throw new CommandFailure("The output is redirected to the cursor file " + typed + ". Use a different file.");
+                throw new CommandFailure(
+                        "The output is redirected to the cursor file " + typed + ". Use a different file.");
             }
             if (Files.exists(path) && Files.size(path) == 0 && output.size() > 0) {
-                throw new CommandFailure("The cursor file " + typed + " is empty, but the output file is not, so its records could be duplicated." + " To start from the beginning, delete the cursor file.");
+                throw new CommandFailure("The cursor file " + typed
+                        + " is empty, but the output file is not, so its records could be duplicated."
+                        + " To start from the beginning, delete the cursor file.");
             }
             this.lock = FileChannel.open(sibling(".lock"), CREATE, WRITE);
             if (!tryLock()) {
@@ -73,7 +76,9 @@ final class CursorFile implements AutoCloseable {
             }
             return Optional.of(parse().filter(json -> json.path(FORMAT).asInt() == 1)
                     .map(ObjectNode.class::cast)
-                    .orElseThrow(() -> new CommandFailure(typed + " is not a cursor file of \"tidemark read\", or was written by a later" + " release. Use a different file for --cursor-file.")));
+                    .orElseThrow(() -> new CommandFailure(
+                            typed + " is not a cursor file of \"tidemark read\", or was written by a later"
+                                    + " release. Use a different file for --cursor-file.")));
         } catch (IOException e) {
             throw failure(e);
         }

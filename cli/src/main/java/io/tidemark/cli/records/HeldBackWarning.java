@@ -36,7 +36,8 @@ final class HeldBackWarning {
         long sum = offsets.values().stream().mapToLong(Long::longValue).sum();
         errors.println(String.format(
                 Locale.ROOT,
-                "tidemark: records may be missing: an open transaction holds back %,d offset%s of" + " partition%s %s%s. --uncommitted includes them, but such records may still be aborted.",
+                "tidemark: records may be missing: an open transaction holds back %,d offset%s of"
+                        + " partition%s %s%s. --uncommitted includes them, but such records may still be aborted.",
                 sum,
                 sum == 1 ? "" : "s",
                 offsets.size() == 1 ? "" : "s",

@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
         name = "histogram",
         description = "show the number of records over time",
         footer = {
-            "A count such as 10-25 is a range, because an exact count would take more than one" + " request. Use --exact to get it.",
+            "A count such as 10-25 is a range, because an exact count would take more than one"
+                    + " request. Use --exact to get it.",
             "",
             "  tidemark histogram packages --from 2026-05-20 --to 2026-05-21 --buckets 24",
             "  tidemark histogram packages --by month --from 2026 --zone Europe/Berlin",
@@ -95,7 +96,8 @@ public final class HistogramCommand implements Runnable {
     public void run() {
         if (by.isPresent() && spec.commandLine().getParseResult().hasMatchedOption("--buckets")) {
             throw new ParameterException(
-                    spec.commandLine(), "--by cannot be combined with --buckets, because it determines the number of bars");
+                    spec.commandLine(),
+                    "--by cannot be combined with --buckets, because it determines the number of bars");
         }
         parallel.check();
         filter.check();

@@ -37,7 +37,8 @@ final class HistogramSum {
         }
         // Only a plan has max_parallel without read_bytes. It arrives last but covers the first records, so its example
         // of a value that could not be compared takes precedence.
-        boolean isPlan = response.maxParallel().isPresent() && response.readBytes().isEmpty();
+        boolean isPlan =
+                response.maxParallel().isPresent() && response.readBytes().isEmpty();
         uncompared = isPlan ? UncomparedSum.of(response).plus(uncompared) : uncompared.plus(response);
     }
 

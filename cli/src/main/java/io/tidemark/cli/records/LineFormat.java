@@ -32,7 +32,8 @@ final class LineFormat {
 
     @Option(
             names = {"-Z", "--tombstone"},
-            description = "write tombstones, which are records without a value: for --key, for each line with an" + " empty value after --key-separator, or otherwise for the key on each line")
+            description = "write tombstones, which are records without a value: for --key, for each line with an"
+                    + " empty value after --key-separator, or otherwise for the key on each line")
     boolean tombstone;
 
     @Option(
@@ -41,7 +42,10 @@ final class LineFormat {
             description = "each value is JSON: encode it with the latest schema of this subject")
     Optional<String> subject = Optional.empty();
 
-    @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "each key is JSON: encode it with the latest schema of this subject")
+    @Option(
+            names = "--key-subject",
+            paramLabel = "SUBJECT",
+            description = "each key is JSON: encode it with the latest schema of this subject")
     Optional<String> keySubject = Optional.empty();
 
     private record KeyAndValue(Optional<Bytes> key, Optional<Bytes> value) {}
@@ -83,7 +87,8 @@ final class LineFormat {
         }
         String json = StrictUtf8Codec.decode(data.toByteArray())
                 .filter(text -> StrictJsonMapper.isJson(text, DEPTH_IN_REQUEST))
-                .orElseThrow(() -> new CommandFailure(what + " is not JSON, which the subject " + subject.get() + " requires. A string must be in double quotes."));
+                .orElseThrow(() -> new CommandFailure(what + " is not JSON, which the subject " + subject.get()
+                        + " requires. A string must be in double quotes."));
         if (json.strip().equals("null")) {
             // The API would store no data. In a compacted topic, that deletes the key.
             throw new CommandFailure(what + " is null. For a record without a value, use --tombstone.");

@@ -14,7 +14,8 @@ final class ParallelOption {
     @Option(
             names = "--parallel",
             paramLabel = "N",
-            description = "the maximum number of concurrent requests for a large range (default: as many as the" + " API allows)")
+            description = "the maximum number of concurrent requests for a large range (default: as many as the"
+                    + " API allows)")
     int requests = Integer.MAX_VALUE;
 
     void check() {

@@ -38,7 +38,8 @@ final class RangeOptions {
     void useSpan(String typed, CommandSpec spec, ZoneOption times) {
         if (from.isPresent() || to.isPresent()) {
             throw new ParameterException(
-                    spec.commandLine(), "-o @TIME cannot be combined with --from or --to, because it sets the time range itself");
+                    spec.commandLine(),
+                    "-o @TIME cannot be combined with --from or --to, because it sets the time range itself");
         }
         boolean hasZone = spec.commandLine().getParseResult().hasMatchedOption("--zone");
         try {
@@ -64,7 +65,8 @@ final class RangeOptions {
         Optional<Instant> first = range.first();
         Optional<Instant> end = range.end();
         if (first.isPresent() && end.isPresent() && !first.get().isBefore(end.get())) {
-            throw new CommandFailure("The range from " + first.get() + " to " + end.get() + " is empty. --to is exclusive, so it must be after --from.");
+            throw new CommandFailure("The range from " + first.get() + " to " + end.get()
+                    + " is empty. --to is exclusive, so it must be after --from.");
         }
         return range;
     }

@@ -179,21 +179,28 @@ final class RangePrinter {
 
     /** Release 0.10.0 saved only offsets inside its first page. They show a trim of their own partitions, and no new topic. */
     private void checkWithoutToken(ReadPlace saved) {
-        err.println(
-                "tidemark: " + saved.name() + " was saved during the first page of results, so it cannot show whether the topic" + " has been recreated since then. If it has, records are missing: delete that file," + " and start again.");
+        err.println("tidemark: " + saved.name()
+                + " was saved during the first page of results, so it cannot show whether the topic"
+                + " has been recreated since then. If it has, records are missing: delete that file,"
+                + " and start again.");
         for (PartitionTail partition : PartitionTail.of(api, selection.source(), Map.of())) {
             Long seen = saved.seenBefore().get(partition.number());
             if (seen != null) {
                 reportLoss(partition.number(), seen + 1, partition.start() - 1);
             } else if (partition.start() > 0) {
-                err.println("tidemark: partition " + partition.number() + " begins at offset " + partition.start() + ", and " + saved.name() + " cannot show whether the records before it were deleted after the read began." + " If they were, they are missing from the output.");
+                err.println("tidemark: partition " + partition.number() + " begins at offset " + partition.start()
+                        + ", and " + saved.name()
+                        + " cannot show whether the records before it were deleted after the read began."
+                        + " If they were, they are missing from the output.");
             }
         }
     }
 
     private void reportLoss(int partition, long first, long last) {
         if (first <= last) {
-            reportGap("partition " + partition + ": " + (first == last ? "offset " + first + " was" : "the offsets " + first + " to " + last + " were") + " deleted before the read got that far");
+            reportGap("partition " + partition + ": "
+                    + (first == last ? "offset " + first + " was" : "the offsets " + first + " to " + last + " were")
+                    + " deleted before the read got that far");
         }
     }
 

@@ -67,8 +67,9 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-o", "--offset"},
             paramLabel = "N",
-            description =
-                    "start at this offset of a single partition." + " To start in each partition, use start, end, or -5 for five records before" + " the end. @TIME and @TIME:TIME are short for --from and --to")
+            description = "start at this offset of a single partition."
+                    + " To start in each partition, use start, end, or -5 for five records before"
+                    + " the end. @TIME and @TIME:TIME are short for --from and --to")
     Optional<String> typedOffset = Optional.empty();
 
     @Option(
@@ -85,7 +86,8 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-n", "--limit"},
             paramLabel = "N",
-            description = "print at most this many records: with --newest the newest by timestamp, and with" + " --from the oldest")
+            description = "print at most this many records: with --newest the newest by timestamp, and with"
+                    + " --from the oldest")
     long limit = Long.MAX_VALUE;
 
     @Option(
@@ -96,8 +98,8 @@ public final class ReadCommand implements Runnable {
 
     @Option(
             names = "--newest",
-            description =
-                    "with -n, print the newest records by timestamp." + " Without -n, print all records, the most recently written first")
+            description = "with -n, print the newest records by timestamp."
+                    + " Without -n, print all records, the most recently written first")
     boolean newest;
 
     @Option(
@@ -134,7 +136,8 @@ public final class ReadCommand implements Runnable {
         if (cursorFile.isPresent() && (typedOffset.isPresent() || isBackward() || range.source.uncommitted)) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--cursor-file cannot be combined with --offset, --newest or --uncommitted," + " because it resumes with the next committed records");
+                    "--cursor-file cannot be combined with --offset, --newest or --uncommitted,"
+                            + " because it resumes with the next committed records");
         }
         typedOffset.ifPresent(this::parseOffset);
         if (follow && range.hasEnd()) {
@@ -142,7 +145,8 @@ public final class ReadCommand implements Runnable {
         }
         if (newest && (follow || spec.commandLine().getParseResult().hasMatchedOption("--order"))) {
             throw new ParameterException(
-                    spec.commandLine(), "--newest cannot be combined with --follow or --order, because it reads backwards");
+                    spec.commandLine(),
+                    "--newest cannot be combined with --follow or --order, because it reads backwards");
         }
         // The route of a partition has no conditions, and reads only forwards.
         boolean needsRange = isBackward() || !conditions.parameters().isEmpty();
@@ -151,7 +155,8 @@ public final class ReadCommand implements Runnable {
                         .isPresent()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--key, --where, --filters and --newest cannot start at an offset." + " Use --from, or -o end --follow");
+                    "--key, --where, --filters and --newest cannot start at an offset."
+                            + " Use --from, or -o end --follow");
         }
         RecordPrinter printer = output.printer(spec, times, conditions.parse);
         if (cursorFile.isEmpty()) {
@@ -159,8 +164,10 @@ public final class ReadCommand implements Runnable {
         } else {
             AppendedOutput appended = new AppendedOutput(Output.of(spec));
             if (appended.isPipe()) {
-                throw new CommandFailure(
-                        "--cursor-file cannot be used with a pipe, because the receiving program" + " could lose records that the cursor has already passed." + " Append to a file with >>. In a container, redirect inside the container:" + " sh -c 'tidemark read … >> FILE'.");
+                throw new CommandFailure("--cursor-file cannot be used with a pipe, because the receiving program"
+                        + " could lose records that the cursor has already passed."
+                        + " Append to a file with >>. In a container, redirect inside the container:"
+                        + " sh -c 'tidemark read … >> FILE'.");
             }
             try (ReadPlace place = new ReadPlace(
                     cursorFile.get(),
@@ -215,12 +222,16 @@ public final class ReadCommand implements Runnable {
         if (place.isFinished()) {
             spec.commandLine()
                     .getErr()
-                    .println("tidemark: this read has already reached its --to, " + place.range().get("to") + ", so there is nothing more to print. To start again, delete " + place.name() + " and use a new output file.");
+                    .println("tidemark: this read has already reached its --to, "
+                            + place.range().get("to") + ", so there is nothing more to print. To start again, delete "
+                            + place.name() + " and use a new output file.");
             return;
         }
         if (appended.endsInsideALine()) {
-            throw new CommandFailure("The output file ends in the middle of a line, so nothing was written." + (place.isResumed()
-                            ? " Delete the incomplete record at its end, and run the command again." + " That record will then be printed again."
+            throw new CommandFailure("The output file ends in the middle of a line, so nothing was written."
+                    + (place.isResumed()
+                            ? " Delete the incomplete record at its end, and run the command again."
+                                    + " That record will then be printed again."
                             : " Delete or complete that line, and run the command again."));
         }
         if (place.hasPrinted() && !appended.isEmptyFile()) {
@@ -294,7 +305,8 @@ public final class ReadCommand implements Runnable {
         }
         return conditions.parameters().isEmpty() && (!filter.isSearch() || offset.isPresent())
                 ? filter.advice()
-                        .or(() -> Optional.of("No records. Run \"tidemark histogram " + range.source.topic + "\" to see which times have records."))
+                        .or(() -> Optional.of("No records. Run \"tidemark histogram " + range.source.topic
+                                + "\" to see which times have records."))
                 : hints.whyEmpty();
     }
 

@@ -91,16 +91,20 @@ final class ReadPlace implements AutoCloseable {
     private void requireSame(JsonNode saved, Map<String, String> typed) {
         typed.forEach((name, value) -> {
             if (!saved.path(name).asText().equals(value)) {
-                throw new CommandFailure("The cursor file " + file.name() + " was created for another " + name + ": " + (saved.path(name).asText().isEmpty()
+                throw new CommandFailure("The cursor file " + file.name() + " was created for another " + name + ": "
+                        + (saved.path(name).asText().isEmpty()
                                 ? "none"
-                                : saved.path(name).asText()) + ". Repeat the original command, or use a new cursor file and a new output file.");
+                                : saved.path(name).asText())
+                        + ". Repeat the original command, or use a new cursor file and a new output file.");
             }
         });
     }
 
     private void requireSameEnd(String saved, String present) {
         if (!saved.equals(present)) {
-            throw new CommandFailure("The read of " + file.name() + " has already reached its --to, " + saved + ", but --to now means " + present + ". For a nightly export, omit --to, and use a new cursor file and a new output file.");
+            throw new CommandFailure("The read of " + file.name() + " has already reached its --to, " + saved
+                    + ", but --to now means " + present
+                    + ". For a nightly export, omit --to, and use a new cursor file and a new output file.");
         }
     }
 
@@ -214,8 +218,8 @@ final class ReadPlace implements AutoCloseable {
     private void saveAtStop() {
         try {
             if (!printing.tryLock(QUIET_STOP_SECONDS, TimeUnit.SECONDS)) {
-                err.println(
-                        "tidemark: waiting for the output to accept a few more records." + " After kill -9, the next run would repeat some records.");
+                err.println("tidemark: waiting for the output to accept a few more records."
+                        + " After kill -9, the next run would repeat some records.");
                 printing.lock();
             }
             saveAndRelease();

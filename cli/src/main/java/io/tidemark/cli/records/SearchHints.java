@@ -98,7 +98,8 @@ final class SearchHints {
                             .or(() -> numberKey(key, sample)))
                     .or(() -> Optional.of(
                             newest.isRangeEmpty()
-                                    ? "The range has no records. Run \"tidemark histogram " + topic + "\" to see which times have records."
+                                    ? "The range has no records. Run \"tidemark histogram " + topic
+                                            + "\" to see which times have records."
                                     : otherwise))
                     .map(Terminal::safe);
         } catch (CommandFailure hintsNeverFailACommand) {
@@ -270,7 +271,9 @@ final class SearchHints {
                 .filter(size -> List.of(Long.BYTES, Integer.BYTES, Short.BYTES).contains(size)
                         && number.bitLength() < size * Byte.SIZE)
                 .findFirst()
-                .map(size -> "Recent keys are not strings, but binary values of " + size + " bytes. For the number " + typed + ", use --key base64:" + Base64.getEncoder()
+                .map(size -> "Recent keys are not strings, but binary values of " + size + " bytes. For the number "
+                        + typed + ", use --key base64:"
+                        + Base64.getEncoder()
                                 .encodeToString(Arrays.copyOfRange(asLong, Long.BYTES - size, Long.BYTES)));
     }
 }

@@ -70,7 +70,9 @@ public final class SplitProgress {
         if (!hasHinted && seconds > LONG_SECONDS && now.limitingSetting().isPresent()) {
             hasHinted = true;
             line.clear();
-            err.println("tidemark: this read is using all the concurrency that the deployment allows." + " To make it faster, raise " + now.limitingSetting().get().replaceAll("\\W", "") + " in the Terraform module, or Lambda's quota of concurrent executions if that input is not set.");
+            err.println("tidemark: this read is using all the concurrency that the deployment allows."
+                    + " To make it faster, raise " + now.limitingSetting().get().replaceAll("\\W", "")
+                    + " in the Terraform module, or Lambda's quota of concurrent executions if that input is not set.");
         }
         return text + ", " + (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " left";
     }

@@ -53,7 +53,11 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
             description = "one row for each " + BucketWidth.DESCRIPTION)
     Optional<BucketWidth> by = Optional.empty();
 
-    @Option(names = "--group-by", paramLabel = "FIELD", split = ",", description = "one row for each value of this field")
+    @Option(
+            names = "--group-by",
+            paramLabel = "FIELD",
+            split = ",",
+            description = "one row for each value of this field")
     List<String> groupBy = new ArrayList<>();
 
     @Option(names = "--count", description = "the number of records (the default)")
@@ -71,7 +75,11 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Option(names = "--max", paramLabel = "FIELD", split = ",", description = "the largest number")
     List<String> max = new ArrayList<>();
 
-    @Option(names = "--last", paramLabel = "FIELD", split = ",", description = "the value in the record with the latest timestamp")
+    @Option(
+            names = "--last",
+            paramLabel = "FIELD",
+            split = ",",
+            description = "the value in the record with the latest timestamp")
     List<String> last = new ArrayList<>();
 
     @Option(
@@ -103,8 +111,8 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Option(
             names = "--max-groups",
             paramLabel = "N",
-            description =
-                    "fail if there are more than N groups, or 10 times as many values for" + " --percentile and --distinct (default 100000)")
+            description = "fail if there are more than N groups, or 10 times as many values for"
+                    + " --percentile and --distinct (default 100000)")
     int maxGroups = 100_000;
 
     @Mixin
@@ -133,7 +141,8 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     public void run() {
         if (top.orElse(1) < 1 || maxGroups < 1 || format == RecordPrinter.Format.VALUE) {
             throw new ParameterException(
-                    spec.commandLine(), "--top and --max-groups must be 1 or more, and --format must be table, jsonl or csv");
+                    spec.commandLine(),
+                    "--top and --max-groups must be 1 or more, and --format must be table, jsonl or csv");
         }
         if (digits.isPresent() && (percentiles.isEmpty() || digits.get() < 1 || digits.get() > StatsQuery.MAX_DIGITS)) {
             throw new ParameterException(

@@ -42,7 +42,8 @@ final class TextFilter {
     @Option(
             names = "--grep-in",
             paramLabel = "PLACES",
-            description = "where to search. all (default): decoded keys and values, and headers." + " stored: the keys and values as stored. auto: all for a record with a schema, otherwise stored")
+            description = "where to search. all (default): decoded keys and values, and headers."
+                    + " stored: the keys and values as stored. auto: all for a record with a schema, otherwise stored")
     Optional<RecordSearch.Scope> scope = Optional.empty();
 
     @Option(
@@ -57,7 +58,8 @@ final class TextFilter {
                 && !isSearch()
                 && Stream.of("--where", "--filters", "--key").anyMatch(given::hasMatchedOption)) {
             throw new ParameterException(
-                    spec.commandLine(), "-i requires --grep, --regex or --exclude. For --where, use --where-ignore-case");
+                    spec.commandLine(),
+                    "-i requires --grep, --regex or --exclude. For --where, use --where-ignore-case");
         }
     }
 
@@ -70,7 +72,8 @@ final class TextFilter {
         if (!excluded.isEmpty()) {
             return Optional.of("No records match.");
         }
-        return grep.or(() -> regex).map(_ -> "No records contain this text." + (ignoresCase ? "" : " Use -i to ignore case."));
+        return grep.or(() -> regex)
+                .map(_ -> "No records contain this text." + (ignoresCase ? "" : " Use -i to ignore case."));
     }
 
     /** Returns a hint for an empty result, if the text of {@code --grep} looks like a regular expression. */

@@ -27,7 +27,9 @@ final class UncomparedWarning {
      */
     static void requireParsed(UncomparedSum sum, String outcome) {
         if (sum.hasUnparsed()) {
-            throw new CommandFailure("Some text could not be parsed. " + outcome + " Specify the text's format with --parse, such as --parse json or --parse '<_> <level>" + " <message>'. To skip such text, list the formats to use, followed by --parse none.");
+            throw new CommandFailure("Some text could not be parsed. " + outcome
+                    + " Specify the text's format with --parse, such as --parse json or --parse '<_> <level>"
+                    + " <message>'. To skip such text, list the formats to use, followed by --parse none.");
         }
     }
 
@@ -51,7 +53,8 @@ final class UncomparedWarning {
         printed = sum.count();
         String value = sum.quotedValue();
         String cause = sum.hasUnparsed()
-                ? "a value could not be parsed or compared. At least one is text that might match," + " but is not in any format of --parse, such as " + value
+                ? "a value could not be parsed or compared. At least one is text that might match,"
+                        + " but is not in any format of --parse, such as " + value
                 : "a value could not be compared, such as " + value + " in "
                         + Condition.nameOf(sum.example().field());
         String text = String.format(

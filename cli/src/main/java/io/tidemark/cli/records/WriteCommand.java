@@ -91,11 +91,13 @@ public final class WriteCommand implements Callable<Integer> {
     @Option(
             names = "--if-end",
             paramLabel = "OFFSET",
-            description =
-                    "write the records atomically, and only if their partition has no record at or" + " after this offset. Otherwise, exit with status 3")
+            description = "write the records atomically, and only if their partition has no record at or"
+                    + " after this offset. Otherwise, exit with status 3")
     Optional<Long> ifEnd = Optional.empty();
 
-    @Option(names = "--same-key", description = "with --if-end, only records with one of the keys being written count as a conflict")
+    @Option(
+            names = "--same-key",
+            description = "with --if-end, only records with one of the keys being written count as a conflict")
     boolean sameKey;
 
     @Mixin
@@ -140,7 +142,8 @@ public final class WriteCommand implements Callable<Integer> {
         api = connection.connect().patientAfterContact();
         writer = new LineWriter(api, ApiCall.topicPath(topic), this::warn);
         if (format.tombstone) {
-            warn("a tombstone is written to only one partition." + " \"tidemark erase\" finds all partitions that have the key.");
+            warn("a tombstone is written to only one partition."
+                    + " \"tidemark erase\" finds all partitions that have the key.");
         }
         progress = new Progress(spec.commandLine().getErr());
         Thread onStop = new Thread(this::stop, "count");
@@ -208,7 +211,8 @@ public final class WriteCommand implements Callable<Integer> {
             if (spec.commandLine().getParseResult().originalArgs().contains(word)) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        word + " was interpreted as an option, and the input is empty." + " Put -- before a VALUE that begins with -");
+                        word + " was interpreted as an option, and the input is empty."
+                                + " Put -- before a VALUE that begins with -");
             }
         }
     }
@@ -258,7 +262,8 @@ public final class WriteCommand implements Callable<Integer> {
         String json = record.toString();
         long size = waitingBytes + json.length();
         if (ifEnd.isPresent() && (number > HttpLimits.MAX_BATCH_ENTRIES || size > HttpLimits.MAX_CARRIED_BYTES)) {
-            throw new CommandFailure("With --if-end, all records are sent in one request, which is limited to " + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
+            throw new CommandFailure("With --if-end, all records are sent in one request, which is limited to "
+                    + HttpLimits.MAX_BATCH_ENTRIES + " records and " + HttpLimits.MAX_CARRIED_BYTES + " bytes.");
         }
         if (waiting.size() == MAX_REQUEST_RECORDS || size > MAX_REQUEST_BYTES) {
             send();

@@ -96,7 +96,8 @@ final class RegistryImport {
             JsonNode schema = source.versionAsSent(version.subject(), String.valueOf(version.number()));
             SubjectVersionData known = source.read(schema);
             if (known.id() < 1 || known.version() != version.number()) {
-                problems.add("Cannot copy " + version + ": the source registry returned an id below 1, or a different version.");
+                problems.add("Cannot copy " + version
+                        + ": the source registry returned an id below 1, or a different version.");
                 return;
             }
             for (SchemaReferenceData reference : known.references()) {

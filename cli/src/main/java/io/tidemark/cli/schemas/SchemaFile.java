@@ -53,7 +53,8 @@ final class SchemaFile {
     @Option(
             names = "--reference",
             paramLabel = "NAME=SUBJECT[:VERSION]",
-            description = "a registered schema that this one refers to." + " NAME is the Avro type, the Protobuf import or the $ref. May be repeated")
+            description = "a registered schema that this one refers to."
+                    + " NAME is the Avro type, the Protobuf import or the $ref. May be repeated")
     List<String> references = new ArrayList<>();
 
     /** Returns the body of a request to the registry. */
@@ -104,8 +105,8 @@ final class SchemaFile {
         try (InputStream input = BOMInputStream.builder().setPath(file).get()) {
             byte[] bytes = input.readNBytes(SchemaLimits.MAX_SCHEMA_BYTES + 1);
             if (bytes.length > SchemaLimits.MAX_SCHEMA_BYTES) {
-                throw new CommandFailure(
-                        file + " is too large: the maximum size of a schema is " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
+                throw new CommandFailure(file + " is too large: the maximum size of a schema is "
+                        + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
             }
             return StrictUtf8Codec.decode(bytes)
                     .orElseThrow(() -> new CommandFailure(file + " is not valid UTF-8. Save it as UTF-8."));

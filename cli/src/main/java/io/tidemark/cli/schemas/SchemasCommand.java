@@ -138,7 +138,8 @@ public final class SchemasCommand implements Runnable {
             @Option(
                             names = "--compatibility",
                             paramLabel = "LEVEL",
-                            description = "none, backward, forward, full, backward_transitive," + " forward_transitive or full_transitive")
+                            description = "none, backward, forward, full, backward_transitive,"
+                                    + " forward_transitive or full_transitive")
                     Optional<Level> level,
             @Option(
                             names = "--policy",
@@ -192,7 +193,8 @@ public final class SchemasCommand implements Runnable {
                     Optional<String> version,
             @Option(
                             names = "--permanent",
-                            description = "delete permanently instead of soft-deleting; this also removes a" + " subject's config")
+                            description = "delete permanently instead of soft-deleting; this also removes a"
+                                    + " subject's config")
                     boolean permanent) {
         RegistryClient registry = connection.connectToRegistry();
         // After the first step, "latest" would mean another version.
@@ -212,14 +214,17 @@ public final class SchemasCommand implements Runnable {
         }
     }
 
-    @Command(name = "import", description = "copy all schemas from another registry, keeping their ids; run it again to copy new ones")
+    @Command(
+            name = "import",
+            description = "copy all schemas from another registry, keeping their ids; run it again to copy new ones")
     void importRegistry(
             @Parameters(paramLabel = "URL", description = "the URL of the source registry") String url,
             @Option(
                             names = "--source-user",
                             paramLabel = "NAME",
-                            description =
-                                    "the user or API key for the source registry." + " The password is read from TIDEMARK_SOURCE_PASSWORD, or from" + " a prompt. To use a token instead, set TIDEMARK_SOURCE_TOKEN")
+                            description = "the user or API key for the source registry."
+                                    + " The password is read from TIDEMARK_SOURCE_PASSWORD, or from"
+                                    + " a prompt. To use a token instead, set TIDEMARK_SOURCE_TOKEN")
                     Optional<String> user,
             @Option(
                             names = "--source-ca",

@@ -23,10 +23,7 @@ public final class TargetOptions {
             description = "the target data directory")
     Optional<Path> data = Optional.empty();
 
-    @Option(
-            names = "--to-table",
-            paramLabel = "TABLE",
-            description = "the target DynamoDB table, instead of --to-data")
+    @Option(names = "--to-table", paramLabel = "TABLE", description = "the target DynamoDB table, instead of --to-data")
     Optional<String> table = Optional.empty();
 
     @Option(names = "--to-bucket", paramLabel = "BUCKET", description = "the target S3 bucket")

@@ -164,7 +164,10 @@ class CheckCommandIT {
         CommandResult result = check();
 
         assertThat(rows(result, "failed").get(0).toString())
-                .contains("colon in a route", "your credentials do not have permission to call", "blocks a \\\":\\\" in a path");
+                .contains(
+                        "colon in a route",
+                        "your credentials do not have permission to call",
+                        "blocks a \\\":\\\" in a path");
         assertThat(result.status()).isEqualTo(1);
         assertNothingIsLeft();
     }
@@ -232,7 +235,10 @@ class CheckCommandIT {
                         "time range",
                         "modifies the query",
                         proxy -> proxy.rewrite(text -> text.replace("%2B02", "%252B02"))),
-                fault("colon in a route", "is missing a route for the function fetch", refusing(404, "POST \\S+:read .*")),
+                fault(
+                        "colon in a route",
+                        "is missing a route for the function fetch",
+                        refusing(404, "POST \\S+:read .*")),
                 fault(
                         "transaction",
                         "headers that begin with Tidemark-",

@@ -225,7 +225,8 @@ class CommandLoginIT {
         ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
 
         assertThatThrownBy(() -> alice.find("/topics/salaries", TopicData.class))
-                .hasMessageStartingWith("The user alice does not have the DESCRIBE permission on the topic \"salaries\".");
+                .hasMessageStartingWith(
+                        "The user alice does not have the DESCRIBE permission on the topic \"salaries\".");
         assertThat(alice.listIfAllowed("/topics/orders/subscriptions", SubscriptionList.class))
                 .isEmpty();
     }
@@ -288,7 +289,10 @@ class CommandLoginIT {
     void passwordIsSentInClearOnlyToALoopbackAddress() throws IOException {
         try (UnreliableProxy proxy = new UnreliableProxy(url, n -> UnreliableProxy.Fate.FORWARD)) {
             // This spelling reaches the proxy, but is not among those that the command takes for this machine.
-            assertFails("The password was not sent", "TIDEMARK_URL", proxy.url().replace("127.0.0.1", "[::ffff:127.0.0.1]"));
+            assertFails(
+                    "The password was not sent",
+                    "TIDEMARK_URL",
+                    proxy.url().replace("127.0.0.1", "[::ffff:127.0.0.1]"));
 
             assertThat(proxy.requests()).isZero();
         }

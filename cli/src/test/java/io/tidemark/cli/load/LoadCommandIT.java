@@ -282,7 +282,9 @@ class LoadCommandIT {
         CommandResult moved = load("moved", file, "--partitions=3");
 
         assertThat(moved.status()).isZero();
-        assertThat(moved.err()).containsOnlyOnce("moving to different partitions").contains(KEEP);
+        assertThat(moved.err())
+                .containsOnlyOnce("moving to different partitions")
+                .contains(KEEP);
         assertThat(load("moved", file, KEEP).err()).contains("began without --keep-partitions");
     }
 

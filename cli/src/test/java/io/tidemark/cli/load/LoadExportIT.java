@@ -79,7 +79,9 @@ final class LoadExportIT {
         register(target, "names", "'string'");
         assertThat(target.load(FILE, "--skip-bad").err())
                 .contains(
-                        "line 1: the value refers to schema 1, which is a different schema in this registry", " --subject", "--again");
+                        "line 1: the value refers to schema 1, which is a different schema in this registry",
+                        " --subject",
+                        "--again");
         assertThat(target.records()).isEmpty();
 
         register(target, "payments", PAYMENT);
@@ -101,7 +103,8 @@ final class LoadExportIT {
         export();
         CommandResult second = target.load(FILE);
 
-        assertThat(second.err()).contains("line 2: the value refers to schema 1, which is a different schema in this registry");
+        assertThat(second.err())
+                .contains("line 2: the value refers to schema 1, which is a different schema in this registry");
         assertThat(target.records()).hasSize(1);
         assertThat(target.load(FILE, "--again").out()).contains("Wrote 1 record");
     }
@@ -191,8 +194,7 @@ final class LoadExportIT {
         writeTexts("rice");
         export();
         target.loadAsEarlierReleases(FILE);
-        assertThat(target.load(FILE).out())
-                .contains("an earlier release loaded as committed: 1", "Wrote 0 records");
+        assertThat(target.load(FILE).out()).contains("an earlier release loaded as committed: 1", "Wrote 0 records");
 
         for (String next : List.of("salt", "milk", "jam")) {
             writeAborted("new");

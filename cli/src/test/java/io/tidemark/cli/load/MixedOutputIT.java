@@ -89,7 +89,9 @@ class MixedOutputIT {
 
         CommandResult result = followWhileAppending(odd, 1);
 
-        assertThat(result.err()).containsOnlyOnce("has no recognizable timestamp").contains("The line is stored anyway.");
+        assertThat(result.err())
+                .containsOnlyOnce("has no recognizable timestamp")
+                .contains("The line is stored anyway.");
         assertThat(rig.values()).isEqualTo(records);
     }
 

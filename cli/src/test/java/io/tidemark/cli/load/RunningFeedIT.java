@@ -154,7 +154,9 @@ class RunningFeedIT {
 
         CommandResult result = followWhile(() -> rig.append(LOG, "2024-03-09 11:15:01 +03 b\n".repeat(2)));
 
-        assertThat(result.err()).contains("may be its time zone", "is stored anyway").endsWith("killed");
+        assertThat(result.err())
+                .contains("may be its time zone", "is stored anyway")
+                .endsWith("killed");
     }
 
     @Test
@@ -201,7 +203,9 @@ class RunningFeedIT {
                 LOG,
                 "--skip-bad");
 
-        assertThat(result.err()).contains("no valid rows", "skipped bad rows: 1").endsWith("killed");
+        assertThat(result.err())
+                .contains("no valid rows", "skipped bad rows: 1")
+                .endsWith("killed");
         assertThat(times()).containsExactly(time(1), time(2), time(4));
     }
 

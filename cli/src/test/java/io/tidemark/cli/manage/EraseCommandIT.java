@@ -145,7 +145,9 @@ final class EraseCommandIT {
 
         CommandResult result = result("", "erase TOPIC -y --key=" + text);
 
-        assertThat(result.err()).containsOnlyOnce("Another spelling").contains(name + ", remains, with 1 record", option);
+        assertThat(result.err())
+                .containsOnlyOnce("Another spelling")
+                .contains(name + ", remains, with 1 record", option);
         assertThat(result.status()).isOne();
         assertThat(lastValues()).containsExactly("", "v\n", "");
         run("", "erase TOPIC -y " + option);

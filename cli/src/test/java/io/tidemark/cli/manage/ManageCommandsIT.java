@@ -109,7 +109,8 @@ class ManageCommandsIT {
         run("topics create lagging tidemark.table.enable=true retention.ms=1d");
         run("write lagging v");
 
-        assertThat(result("topics trim lagging -o end").err()).contains("Not all of these records have been copied", "--yes");
+        assertThat(result("topics trim lagging -o end").err())
+                .contains("Not all of these records have been copied", "--yes");
         assertThat(result("tables pause lagging").err()).contains("records that are not in the table yet", "--yes");
         assertThat(run("read lagging --format value")).isEqualTo("v\n");
 
@@ -468,7 +469,8 @@ class ManageCommandsIT {
 
         run("queues receive crates lifters --limit 2 --then reject");
 
-        assertThat(run("queues describe crates lifters --format table")).contains("waiting to be written to the dead-letter topic: 2.");
+        assertThat(run("queues describe crates lifters --format table"))
+                .contains("waiting to be written to the dead-letter topic: 2.");
     }
 
     @Test

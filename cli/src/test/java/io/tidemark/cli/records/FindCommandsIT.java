@@ -165,7 +165,8 @@ class FindCommandsIT {
             assertThat(bars("autumn --zone Europe/Berlin --from 2022-10-30T00:00Z --to 2022-10-30T02:00Z " + buckets))
                     .isEqualTo("2022-10-30 02:00:00+02:00 0, 2022-10-30 02:00:00+01:00 1");
         }
-        assertThat(result("histogram autumn --by hour --buckets 2").err()).contains("cannot be combined with --buckets");
+        assertThat(result("histogram autumn --by hour --buckets 2").err())
+                .contains("cannot be combined with --buckets");
     }
 
     private static String bars(String options) {
@@ -215,7 +216,8 @@ class FindCommandsIT {
         assertThat(result("histogram mixed --by hour").err()).isEmpty();
         System.setProperty("tidemark.terminal", "err");
         try {
-            assertThat(result("histogram mixed --by hour").err()).contains("only ranges. For exact counts, use --exact");
+            assertThat(result("histogram mixed --by hour").err())
+                    .contains("only ranges. For exact counts, use --exact");
             CommandResult exact = result("histogram mixed --by hour --exact");
             assertThat(exact.err()).doesNotContain("only ranges");
             assertThat(exact.out().lines()).hasSize(2).allMatch(bar -> bar.contains("\"at_least\":90,\"at_most\":90"));

@@ -219,7 +219,8 @@ final class Api implements Cluster {
             return root + " sent " + problem.getMessage() + ". It may be starting or overloaded.";
         }
         return problem instanceof SSLException
-                ? "Cannot establish a TLS connection to " + root + ": " + problem.getMessage() + ". Check that the server uses TLS, and set TIDEMARK_CA to the certificate of its"
+                ? "Cannot establish a TLS connection to " + root + ": " + problem.getMessage()
+                        + ". Check that the server uses TLS, and set TIDEMARK_CA to the certificate of its"
                         + " certificate authority."
                 : strangeAnswer().reason();
     }

@@ -75,9 +75,8 @@ record Cursor(
 
     static String textOf(Optional<Supplier<Cursor>> cursor) {
         return cursor.orElseThrow(
-                        () -> new TidemarkException(
-                                "This read has no cursor. Only follow, a read without an end, and"
-                                        + " a newest-first read have one. The read of a split never does."))
+                        () -> new TidemarkException("This read has no cursor. Only follow, a read without an end, and"
+                                + " a newest-first read have one. The read of a split never does."))
                 .get()
                 .text();
     }
@@ -126,7 +125,8 @@ record Cursor(
                 .sorted()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            throw new TidemarkException("The cursor belongs to a read that differs in: " + others + ". Use the same options as that read, or omit the cursor.");
+            throw new TidemarkException("The cursor belongs to a read that differs in: " + others
+                    + ". Use the same options as that read, or omit the cursor.");
         }
     }
 
@@ -174,8 +174,7 @@ record Cursor(
     Cursor withEndsOf(Page page) {
         Optional<String> id = page.fields().topicId();
         if (topicId.isPresent() && id.isPresent() && !id.equals(topicId)) {
-            throw new TidemarkException(
-                    "The topic was deleted and created again. Omit the cursor to start again.");
+            throw new TidemarkException("The topic was deleted and created again. Omit the cursor to start again.");
         }
         return isCaughtUp ? new Cursor(topic, query, token, page.endOffsets(), false, id) : this;
     }
@@ -185,7 +184,8 @@ record Cursor(
         Map<Integer, Long> ends = page.endOffsets();
         seen.forEach((partition, offset) -> {
             if (!ends.isEmpty() && offset >= ends.getOrDefault(partition, 0L)) {
-                throw new TidemarkException("The cursor is beyond the end of partition " + partition + ". The log was probably restored from a backup."
+                throw new TidemarkException("The cursor is beyond the end of partition " + partition
+                        + ". The log was probably restored from a backup."
                         + " Omit the cursor, and start again at a time before the backup.");
             }
         });

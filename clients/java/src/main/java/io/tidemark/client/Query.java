@@ -198,8 +198,7 @@ public final class Query {
         try {
             JsonNode patterns = Json.MAPPER.readTree(given(json, "filters"));
             if (!patterns.isArray() || patterns.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "filters has no list of patterns. To read without it, omit it.");
+                throw new IllegalArgumentException("filters has no list of patterns. To read without it, omit it.");
             }
             return only("filters", patterns);
         } catch (JsonProcessingException e) {
@@ -361,9 +360,8 @@ public final class Query {
             throw new IllegalArgumentException("Only follow accepts the start \"latest\".");
         }
         if (cursor.isPresent() && selection.has("to") && !selection.has("order")) {
-            throw new IllegalArgumentException(
-                    "A read with a cursor cannot have an end, unless it is newest first."
-                            + " To page through a range, read it newest first.");
+            throw new IllegalArgumentException("A read with a cursor cannot have an end, unless it is newest first."
+                    + " To page through a range, read it newest first.");
         }
     }
 

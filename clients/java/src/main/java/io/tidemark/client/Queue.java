@@ -88,9 +88,8 @@ public final class Queue {
     public void work(RecordHandler handler) {
         Worker own = new Worker(this, Objects.requireNonNull(handler), concurrency, lockTime, maxWait, handlerTimeout);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
-            throw new TidemarkException(
-                    "work is already running on this queue object."
-                            + " Increase the concurrency, or create another queue object.");
+            throw new TidemarkException("work is already running on this queue object."
+                    + " Increase the concurrency, or create another queue object.");
         }
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Thread onExit = new Thread(() -> stopAndAwait(ended), "tidemark-stop");
@@ -176,7 +175,8 @@ public final class Queue {
         Thread caller = Thread.currentThread();
         byte[] response;
         if (waitMs > 0) {
-            response = api.poll(route, Map.of(), WireJson.tree(query), waitMs, () -> isStopped || caller.isInterrupted());
+            response =
+                    api.poll(route, Map.of(), WireJson.tree(query), waitMs, () -> isStopped || caller.isInterrupted());
         } else {
             response = api.send("POST", route, query, time.orElse(api.timeout()));
         }

@@ -9,7 +9,8 @@ public final class RecordsLostException extends TidemarkException {
     private final long toOffset;
 
     RecordsLostException(String topic, int partition, long fromOffset, long toOffset, String reason) {
-        super("The offsets " + fromOffset + " to " + (toOffset - 1) + " of partition " + partition + " of " + topic + " " + reason + ". To continue without them, set onLost in the query.");
+        super("The offsets " + fromOffset + " to " + (toOffset - 1) + " of partition " + partition + " of " + topic
+                + " " + reason + ". To continue without them, set onLost in the query.");
         this.partition = partition;
         this.fromOffset = fromOffset;
         this.toOffset = toOffset;

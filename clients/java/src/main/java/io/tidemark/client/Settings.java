@@ -55,7 +55,9 @@ final class Settings {
                 .map(name -> name + " is " + found.get(name))
                 .collect(Collectors.joining("; "));
         if (!less.isEmpty()) {
-            throw new TidemarkException("The topic " + topic + " exists, and retains less data than create requests: " + less + ". Change that with \"tidemark topics configure\", or pass the current settings of the topic.");
+            throw new TidemarkException(
+                    "The topic " + topic + " exists, and retains less data than create requests: " + less
+                            + ". Change that with \"tidemark topics configure\", or pass the current settings of the topic.");
         }
         if (!differences.isEmpty()) {
             String all = String.join("; ", differences);

@@ -107,7 +107,8 @@ public final class Splits extends AbstractList<String> {
         }
         JsonNode saved = Cursor.decode(text).path("split");
         if (!(saved.path("query") instanceof ObjectNode query) || !saved.has("token")) {
-            throw new TidemarkException("The split is not valid. Pass one of the strings from splits(), exactly as it was returned.");
+            throw new TidemarkException(
+                    "The split is not valid. Pass one of the strings from splits(), exactly as it was returned.");
         }
         if (!saved.path("topic").asText().equals(topic)) {
             throw new TidemarkException(

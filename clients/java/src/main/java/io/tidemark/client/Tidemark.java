@@ -182,9 +182,8 @@ public final class Tidemark implements AutoCloseable {
         private Login chooseLogin(URI base) {
             Optional<String> region = Endpoints.gatewayRegion(base);
             if (user.isPresent() && (signer.isPresent() || region.isPresent())) {
-                throw new TidemarkException(
-                        "API Gateway does not support a user and a password."
-                                + " Omit the user, or use the URL of a server.");
+                throw new TidemarkException("API Gateway does not support a user and a password."
+                        + " Omit the user, or use the URL of a server.");
             }
             Optional<Supplier<String>> bearer =
                     token.or(() -> variable("TIDEMARK_TOKEN").map(text -> () -> text));

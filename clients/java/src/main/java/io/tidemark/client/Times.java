@@ -86,7 +86,7 @@ final class Times {
         }
         return time.orElseThrow(() -> new IllegalArgumentException('"' + typed
                 + "\" is not an unambiguous time. Pass an Instant, or a string such as"
- + " \"-1h\", \"now\", \"2026-05-20\" (in UTC) or \"2026-05-20 16:00+02:00\"."));
+                + " \"-1h\", \"now\", \"2026-05-20\" (in UTC) or \"2026-05-20 16:00+02:00\"."));
     }
 
     /** Months and years follow the calendar, as in the CLI. */

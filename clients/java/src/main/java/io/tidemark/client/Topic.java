@@ -86,7 +86,8 @@ public final class Topic {
     /** Returns a topic for one write. With the same key, that write stores nothing for 24 hours, also in another process. */
     public Topic withIdempotencyKey(String key) {
         if (!key.matches("[!-~]{1,200}")) {
-            throw new IllegalArgumentException("An idempotency key must have 1 to 200 ASCII characters, without spaces.");
+            throw new IllegalArgumentException(
+                    "An idempotency key must have 1 to 200 ASCII characters, without spaces.");
         }
         return with(new Requests(true, Optional.of(key), requests.batchBytes()));
     }
@@ -138,8 +139,8 @@ public final class Topic {
     /** @param retention a duration such as "30d", or "forever" */
     public void create(int partitions, String retention) {
         long ms = Times.retentionMs(retention)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        '"' + retention + "\" is not a valid retention. Pass a duration such as \"30d\", or \"forever\"."));
+                .orElseThrow(() -> new IllegalArgumentException('"' + retention
+                        + "\" is not a valid retention. Pass a duration such as \"30d\", or \"forever\"."));
         create(partitions, Map.of("retention.ms", String.valueOf(ms)));
     }
 
@@ -197,8 +198,7 @@ public final class Topic {
     public Producer producer(Duration linger) {
         if (requests.ownKey().isPresent()) {
             throw new IllegalStateException(
-                    "A producer does not accept an idempotency key, because its requests differ"
-                            + " from run to run.");
+                    "A producer does not accept an idempotency key, because its requests differ" + " from run to run.");
         }
         if (basis.isPresent()) {
             throw new IllegalStateException("A producer does not accept a condition. Call write or writeAll.");
@@ -274,7 +274,8 @@ public final class Topic {
 
     private Cursor checkedCursor(Query query, boolean follows) {
         if (query.has("exact_key") && (query.has("key") || encoding.keySubject().isPresent())) {
-            throw new IllegalArgumentException("exactKey cannot be combined with key, or used for keys that have a schema.");
+            throw new IllegalArgumentException(
+                    "exactKey cannot be combined with key, or used for keys that have a schema.");
         }
         return query.firstCursor(name, follows);
     }

@@ -252,6 +252,7 @@ public final class TopicRecord {
     }
 
     private TidemarkException isNot(String what) {
-        return new TidemarkException("The value of " + place() + " is not " + what + ". bytes() returns the stored value.");
+        return new TidemarkException(
+                "The value of " + place() + " is not " + what + ". bytes() returns the stored value.");
     }
 }

@@ -66,12 +66,15 @@ final class Values {
         if (!(data instanceof byte[]) && (form == Form.AUTO || form == Form.JSON)) {
             return Optional.of(utf8(form == Form.AUTO ? Json.bareText(data) : Json.text(data)));
         }
-        throw new IllegalArgumentException(
-                "A topic with the form " + form + " does not accept " + data.getClass().getSimpleName() + ".");
+        throw new IllegalArgumentException("A topic with the form " + form + " does not accept "
+                + data.getClass().getSimpleName() + ".");
     }
 
     /** Takes data out of the wrappers in which a record that was read gives it. */
     static @Nullable Object unwrapped(@Nullable Object data) {
+        if (data == null) {
+            return null;
+        }
         return switch (data) {
             case Optional<?> optional -> unwrapped(optional.orElse(null));
             case OptionalInt number when number.isEmpty() -> null;
@@ -84,9 +87,9 @@ final class Values {
             }
             case JsonNode node -> unwrapped(node);
             case Future<?> _, CompletionStage<?> _, InputStream _ ->
-                    throw new IllegalArgumentException("A " + data.getClass().getSimpleName()
-                    + " cannot be written as data. Pass its result or its bytes.");
-            case null, default -> data;
+                throw new IllegalArgumentException("A " + data.getClass().getSimpleName()
+                        + " cannot be written as data. Pass its result or its bytes.");
+            default -> data;
         };
     }
 

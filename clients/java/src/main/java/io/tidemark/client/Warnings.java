@@ -29,10 +29,12 @@ final class Warnings {
             return;
         }
         if (uncompared.hasUnparsed()) {
-            String search = "In " + start.topic() + ", the read skips records that might match, but could not be parsed or compared";
+            String search = "In " + start.topic()
+                    + ", the read skips records that might match, but could not be parsed or compared";
             once(
                     search,
-                    search + ": " + uncompared.count() + " so far, such as " + uncompared.quotedValue() + ". Specify their format with parse.");
+                    search + ": " + uncompared.count() + " so far, such as " + uncompared.quotedValue()
+                            + ". Specify their format with parse.");
             return;
         }
         String mark = start.query().path("decimal_mark").asText("");
@@ -40,7 +42,8 @@ final class Warnings {
                 + uncompared.example().field() + (mark.isEmpty() ? "" : " with a decimal " + mark);
         once(
                 search,
-                search + " skip records whose value could not be compared: " + uncompared.count() + " so far, such as " + uncompared.quotedValue() + ".");
+                search + " skip records whose value could not be compared: " + uncompared.count() + " so far, such as "
+                        + uncompared.quotedValue() + ".");
     }
 
     static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {

@@ -138,7 +138,8 @@ final class Worker {
             if (hanging == MAX_HANGING) {
                 Api.LOG.log(
                         Level.WARNING,
-                        MAX_HANGING + " handlers are hanging. The worker receives no records until one of them returns.");
+                        MAX_HANGING
+                                + " handlers are hanging. The worker receives no records until one of them returns.");
             }
         }
     }
@@ -247,8 +248,7 @@ final class Worker {
         if (answer.results().stream().limit(renewed.size()).anyMatch(AcknowledgementResult.LOCK_LOST::equals)) {
             Api.LOG.log(
                     Level.WARNING,
-                    "A lock expired while its handler was running, so another worker may handle"
-                            + " the same record.");
+                    "A lock expired while its handler was running, so another worker may handle" + " the same record.");
         }
         renewed.forEach(lock -> renewAtMs.put(lock, beganMs + lockMs / 3));
         long giveUpAtMs = limitMs.map(ms -> nowMs() + ms).orElse(NEVER);

@@ -153,7 +153,8 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
             culprit = OptionalLong.of(number);
         }
         fail(number, record, new Problem("The record cannot be written: " + problem.getMessage()));
-        others.forEach(line -> fail(line, new Problem("It was not sent, because another record in its request has failed.")));
+        others.forEach(
+                line -> fail(line, new Problem("It was not sent, because another record in its request has failed.")));
     }
 
     void throwFailure(long taken) {

@@ -103,7 +103,8 @@ final class ConditionsTest {
         api.answer(207, STORED);
 
         Throwable unknown = catchThrowable(() -> api.topic.unlessChanged(4).write("v", "k"));
-        String key = String.valueOf(unknown.getMessage()).replaceAll(".*Do not read and decide again\\. .* key (\\S+)\\.$", "$1");
+        String key = String.valueOf(unknown.getMessage())
+                .replaceAll(".*Do not read and decide again\\. .* key (\\S+)\\.$", "$1");
         api.topic.withIdempotencyKey(key).unlessChanged(4).write("v", "k");
 
         assertThat(api.keys()).hasSize(3).containsOnly(key + "-1");

@@ -35,7 +35,8 @@ final class TimesTest {
     }
 
     private static void assertRefused(String text) {
-        assertThatThrownBy(() -> Times.forApi(Times.parse(text)), "%s", text).hasMessageContaining("not an unambiguous time");
+        assertThatThrownBy(() -> Times.forApi(Times.parse(text)), "%s", text)
+                .hasMessageContaining("not an unambiguous time");
     }
 
     @Test

@@ -348,7 +348,7 @@ public final class ConsumerGroupHttpApi {
         return switch (failure) {
             case GroupIdNotFoundException _, UnknownTopicOrPartitionException _ -> new HttpError(40400, message);
             case UnknownMemberIdException _, GroupNotEmptyException _ ->
-                    new HttpError(40900, "The group has active members. Stop them first, and then try again.");
+                new HttpError(40900, "The group has active members. Stop them first, and then try again.");
             case RetriableException _ -> HttpError.unavailable(message);
             default -> new HttpError(50000, message);
         };

@@ -52,7 +52,8 @@ record GroupOffsetResetRequest(
         Optional<Integer> partition = reset.partitionId();
         Optional<Long> timestamp = reset.timestamp()
                 .map(value -> TimestampParser.parse(value.asText())
-                        .orElseThrow(() -> RequestBinder.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
+                        .orElseThrow(() ->
+                                RequestBinder.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
         Optional<Long> offset = reset.offset();
         Map<Integer, Long> offsets = listedOffsets(reset.partitions());
         boolean isClear = offsets.isEmpty()

@@ -151,7 +151,8 @@ class HttpLoginIT {
                 stranger.with("Authorization", "Bearer " + secure.issuer().token(ADMIN, Duration.ofHours(1)));
         double before = metric("tidemark_denied_requests_total{port=\"http\"}");
 
-        assertThat(client.get("topics/" + topic).body()).contains("The user jwt:admin does not have the DESCRIBE permission");
+        assertThat(client.get("topics/" + topic).body())
+                .contains("The user jwt:admin does not have the DESCRIBE permission");
         assertThat(metric("tidemark_denied_requests_total{port=\"http\"}")).isEqualTo(before + 1);
         secure.allow("jwt:admin", AclOperation.DESCRIBE, ResourceType.TOPIC, topic);
         assertThat(client.get("topics/" + topic).statusCode()).isEqualTo(200);

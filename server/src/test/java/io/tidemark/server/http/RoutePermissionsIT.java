@@ -339,7 +339,10 @@ class RoutePermissionsIT {
         if (!request.method().equals("HEAD")) {
             // OTLP has gRPC's PERMISSION_DENIED in place of Kafka's error.
             String error = request.path().contains("/otlp/") ? "{\"code\":7," : "_AUTHORIZATION_FAILED";
-            assertThat(answer.body()).as("%s", request).contains(error).containsPattern("The user alice (does not have|needs) the [A-Z_]+ permission");
+            assertThat(answer.body())
+                    .as("%s", request)
+                    .contains(error)
+                    .containsPattern("The user alice (does not have|needs) the [A-Z_]+ permission");
         }
     }
 

@@ -127,13 +127,12 @@ final class SplitMerge {
         // Behind damage, the read stops one record short. Else the caller would take its records for the answer.
         while (!lanes.isEmpty()
                 && records.size() < wanted - (damage.isPresent() ? 1 : 0)
-                && (pageBytes < PAGE_BYTES || records.isEmpty())
-                ) {
-                    boolean hasAdvanced = step(lanes.element());
-                    if (!hasAdvanced) {
-                        break;
-                    }
-                }
+                && (pageBytes < PAGE_BYTES || records.isEmpty())) {
+            boolean hasAdvanced = step(lanes.element());
+            if (!hasAdvanced) {
+                break;
+            }
+        }
         if (isInLoss || !records.isEmpty() || !lost.isEmpty()) {
             return !isInLoss;
         }

@@ -139,14 +139,14 @@ public final class SplitScheduler {
                         doneBytes += split.bytes();
                     }
                 } else {
-                if (waiting == waitingBefore) {
-                    Candidate own = new Candidate(split, depth);
-                    mostUrgent = mostUrgent
-                            .filter(other -> urgency.compare(other, own) < 0)
-                            .or(() -> Optional.of(own));
+                    if (waiting == waitingBefore) {
+                        Candidate own = new Candidate(split, depth);
+                        mostUrgent = mostUrgent
+                                .filter(other -> urgency.compare(other, own) < 0)
+                                .or(() -> Optional.of(own));
+                    }
+                    waiting++;
                 }
-                waiting++;
-            }
             }
         }
     }

@@ -26,7 +26,8 @@ public final class MergeLimits {
                 return "There are more than " + limit + ". " + start + " for fewer groups or fewer records, or raise "
                         + maxGroups + ". For many more, query the topic's Iceberg table.";
             }
-            return "There are more than " + limit + ". Ask for larger time buckets, fewer fields or fewer records, or raise " + maxGroups + ".";
+            return "There are more than " + limit
+                    + ". Ask for larger time buckets, fewer fields or fewer records, or raise " + maxGroups + ".";
         }
     }
 

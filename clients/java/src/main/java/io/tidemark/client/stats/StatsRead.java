@@ -128,8 +128,10 @@ public final class StatsRead {
                     + uncompared.example().field() + ".");
         } else if (uncompared.count() > 0) {
             caller.warn(records
-                    + " a value that could not be aggregated or compared, such as " + uncompared.quotedValue() + " in " + uncompared.example().field() + ". A sum takes only numbers, and a record counts only if it meets the"
-                            + " conditions. To see such values, group by that field, or ask for its last value.");
+                    + " a value that could not be aggregated or compared, such as " + uncompared.quotedValue() + " in "
+                    + uncompared.example().field()
+                    + ". A sum takes only numbers, and a record counts only if it meets the"
+                    + " conditions. To see such values, group by that field, or ask for its last value.");
         }
         merge.emptyFields().forEach(field -> caller.warn("No group has a value for the field " + field + "."));
         return new Result(merge.sortedGroups(), uncompared, heldBack, Map.copyOf(withoutNumber));

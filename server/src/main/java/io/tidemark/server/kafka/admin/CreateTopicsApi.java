@@ -6,7 +6,6 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -142,7 +141,7 @@ public final class CreateTopicsApi {
         return switch (answer) {
             case ResultOrError.Success(var created) -> succeeded(topic, created);
             case ResultOrError.Failure(var refusal) ->
-                    failed(topic, Errors.forCode(refusal.error().code()), refusal.message());
+                failed(topic, Errors.forCode(refusal.error().code()), refusal.message());
         };
     }
 

@@ -21,16 +21,19 @@ final class CoordinatorErrorTexts {
     static void shorten(ApiMessage response) {
         switch (response) {
             case DescribeGroupsResponseData classic ->
-                    classic.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+                classic.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
             case ConsumerGroupDescribeResponseData consumer ->
-                    consumer.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+                consumer.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
             case ShareGroupDescribeResponseData share ->
-                    share.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+                share.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
             case StreamsGroupDescribeResponseData streams ->
-                    streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
-            case ConsumerGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
-            case ShareGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
-            case StreamsGroupHeartbeatResponseData heartbeat -> heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+                streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+            case ConsumerGroupHeartbeatResponseData heartbeat ->
+                heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+            case ShareGroupHeartbeatResponseData heartbeat ->
+                heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+            case StreamsGroupHeartbeatResponseData heartbeat ->
+                heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
             default -> {}
         }
     }

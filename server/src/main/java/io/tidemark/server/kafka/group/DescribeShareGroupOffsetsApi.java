@@ -53,11 +53,11 @@ final class DescribeShareGroupOffsetsApi {
             if (!source.entries().allows(GROUP, group.groupId())) {
                 response.groups().add(refused(group, source.entries().denial(GROUP)));
             } else if (group.topics() != null) {
-            allowed.add(group);
-        } else if (!askedForAll.contains(group.groupId())) {
-            askedForAll.add(group.groupId());
-            allowed.add(group);
-        }
+                allowed.add(group);
+            } else if (!askedForAll.contains(group.groupId())) {
+                askedForAll.add(group.groupId());
+                allowed.add(group);
+            }
         }
         Reading reading = new Reading(allowed, source);
         allowed.forEach(group -> response.groups().add(reading.describe(group)));
@@ -119,7 +119,8 @@ final class DescribeShareGroupOffsetsApi {
                 String groupId, DescribeShareGroupOffsetsRequestTopic asked) {
             ApiError error = source.entries().check(TOPIC, asked.topicName()).orElse(ApiError.NONE);
             Optional<QueueStatus> status = error.isSuccess()
-                    ? Optional.ofNullable(byGroupAndTopic.get(List.of(groupId, asked.topicName()))).flatMap(this::status)
+                    ? Optional.ofNullable(byGroupAndTopic.get(List.of(groupId, asked.topicName())))
+                            .flatMap(this::status)
                     : Optional.empty();
             List<QueueStatus.Partition> known =
                     status.map(QueueStatus::partitions).orElse(List.of());

@@ -25,11 +25,15 @@ record GroupMember(String groupId, String memberId, Protocol protocol) {
     /** Returns the member that a record describes, if it describes one. */
     static Optional<GroupMember> of(ApiMessage key) {
         return switch (key) {
-            case ConsumerGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
-            case ConsumerGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
+            case ConsumerGroupCurrentMemberAssignmentKey member ->
+                of(member.groupId(), member.memberId(), Protocol.CONSUMER);
+            case ConsumerGroupTargetAssignmentMemberKey member ->
+                of(member.groupId(), member.memberId(), Protocol.CONSUMER);
             case ConsumerGroupMemberMetadataKey member -> of(member.groupId(), member.memberId(), Protocol.CONSUMER);
-            case StreamsGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
-            case StreamsGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
+            case StreamsGroupCurrentMemberAssignmentKey member ->
+                of(member.groupId(), member.memberId(), Protocol.STREAMS);
+            case StreamsGroupTargetAssignmentMemberKey member ->
+                of(member.groupId(), member.memberId(), Protocol.STREAMS);
             case StreamsGroupMemberMetadataKey member -> of(member.groupId(), member.memberId(), Protocol.STREAMS);
             case ShareGroupCurrentMemberAssignmentKey member -> of(member.groupId(), member.memberId(), Protocol.SHARE);
             case ShareGroupTargetAssignmentMemberKey member -> of(member.groupId(), member.memberId(), Protocol.SHARE);

@@ -56,34 +56,49 @@ record GroupPart(
         long bytes = RECORD_BYTES + COPIES * sizeOf(key);
         return switch (value) {
             case ConsumerGroupTargetAssignmentMemberValue target ->
-                    assigned(bytes, target.topicPartitions().stream().map(TopicPartition::partitions));
+                assigned(bytes, target.topicPartitions().stream().map(TopicPartition::partitions));
             case ConsumerGroupCurrentMemberAssignmentValue current ->
-                    assigned(bytes, Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation())
-                    .flatMap(List::stream)
-                    .map(TopicPartitions::partitions));
+                assigned(
+                        bytes,
+                        Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation())
+                                .flatMap(List::stream)
+                                .map(TopicPartitions::partitions));
             case StreamsGroupTargetAssignmentMemberValue target ->
-                    assigned(bytes, Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks())
-                    .flatMap(List::stream)
-                    .map(StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions));
+                assigned(
+                        bytes,
+                        Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks())
+                                .flatMap(List::stream)
+                                .map(StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions));
             case StreamsGroupCurrentMemberAssignmentValue current ->
-                    assigned(bytes, Stream.of(current.activeTasks(), current.standbyTasks(), current.activeTasksPendingRevocation())
-                    .flatMap(List::stream)
-                    .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
+                assigned(
+                        bytes,
+                        Stream.of(current.activeTasks(), current.standbyTasks(), current.activeTasksPendingRevocation())
+                                .flatMap(List::stream)
+                                .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
             case ShareGroupTargetAssignmentMemberValue target ->
-                    assigned(bytes, target.topicPartitions().stream()
-                    .map(ShareGroupTargetAssignmentMemberValue.TopicPartition::partitions));
+                assigned(
+                        bytes,
+                        target.topicPartitions().stream()
+                                .map(ShareGroupTargetAssignmentMemberValue.TopicPartition::partitions));
             case ShareGroupCurrentMemberAssignmentValue current ->
-                    assigned(bytes, current.assignedPartitions().stream()
-                    .map(ShareGroupCurrentMemberAssignmentValue.TopicPartitions::partitions));
+                assigned(
+                        bytes,
+                        current.assignedPartitions().stream()
+                                .map(ShareGroupCurrentMemberAssignmentValue.TopicPartitions::partitions));
             // This record names each partition that the group has ever had, and stays when the members have left.
             case ShareGroupStatePartitionMetadataValue state ->
-                    ofBytes(bytes + Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
-                    .mapToLong(topic -> TOPIC_BYTES + (long) topic.partitions().size() * SET_ENTRY_BYTES)
-                    .sum());
+                ofBytes(bytes
+                        + Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
+                                .mapToLong(topic ->
+                                        TOPIC_BYTES + (long) topic.partitions().size() * SET_ENTRY_BYTES)
+                                .sum());
             case ConsumerGroupRegularExpressionValue resolved ->
-                    new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
+                new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
             case GroupMetadataValue classic ->
-                    ofBytes(bytes + classic.members().stream().mapToLong(member -> member.assignment().length).sum());
+                ofBytes(bytes
+                        + classic.members().stream()
+                                .mapToLong(member -> member.assignment().length)
+                                .sum());
             default -> ofMetadata(bytes + COPIES * sizeOf(value), value);
         };
     }
@@ -95,7 +110,11 @@ record GroupPart(
                 String pattern = Objects.requireNonNullElse(member.subscribedTopicRegex(), "");
                 List<String> topics = member.subscribedTopicNames();
                 yield new GroupPart(
-                        bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern), 0, topics, pattern, List.of());
+                        bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern),
+                        0,
+                        topics,
+                        pattern,
+                        List.of());
             }
             case ShareGroupMemberMetadataValue member -> {
                 List<String> topics = member.subscribedTopicNames();
@@ -103,8 +122,14 @@ record GroupPart(
             }
             // A topology has many short lists and names.
             case StreamsGroupTopologyValue topology ->
-                    new GroupPart(bytes + 16 * sizeOf(value), 0, List.of(), "",
-                    topology.subtopologies().stream().map(GroupPart::sources).toList());
+                new GroupPart(
+                        bytes + 16 * sizeOf(value),
+                        0,
+                        List.of(),
+                        "",
+                        topology.subtopologies().stream()
+                                .map(GroupPart::sources)
+                                .toList());
             default -> ofBytes(bytes);
         };
     }

@@ -48,7 +48,7 @@ final class OverloadFilter {
         }
         if (record.value() != null) {
             members.add(member);
-        } else if (record.key().equals(member.metadataKey()) ) {
+        } else if (record.key().equals(member.metadataKey())) {
             boolean wasLeftOut = members.remove(member);
             if (wasLeftOut && members.isEmpty()) {
                 leftOut.remove(member.groupId());

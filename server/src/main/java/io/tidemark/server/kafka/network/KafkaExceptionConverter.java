@@ -28,7 +28,8 @@ public final class KafkaExceptionConverter {
             case ApiException refused -> refused;
             case StoreUnavailableException unavailable -> {
                 LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
-                yield RetriedErrors.of(context.header.apiKey(), unavailable.kind()).exception(unavailable.advice());
+                yield RetriedErrors.of(context.header.apiKey(), unavailable.kind())
+                        .exception(unavailable.advice());
             }
             case CpuLimitException limit -> {
                 String message = String.valueOf(limit.getMessage());

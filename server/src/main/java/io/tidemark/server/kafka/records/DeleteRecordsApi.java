@@ -42,7 +42,9 @@ public final class DeleteRecordsApi {
     private List<ResultOrError<Long>> delete(ResultOrError<TopicName> name, DeleteRecordsTopic topic) {
         return switch (name) {
             case ResultOrError.Failure(var refusal) ->
-                    topic.partitions().stream().map(partition -> ResultOrError.<Long>failure(refusal)).toList();
+                topic.partitions().stream()
+                        .map(partition -> ResultOrError.<Long>failure(refusal))
+                        .toList();
             case ResultOrError.Success(var topicName) -> {
                 List<PartitionDeletion> entries =
                         topic.partitions().stream().map(DeleteRecordsApi::entry).toList();

@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
@@ -56,11 +55,15 @@ public final class DescribeProducersApi {
         return switch (producers) {
             case ResultOrError.Success(var active) -> {
                 source.responseSize().add((long) active.size() * PRODUCER_BYTES);
-                yield response.setActiveProducers(active.stream().map(DescribeProducersApi::state).toList());
+                yield response.setActiveProducers(
+                        active.stream().map(DescribeProducersApi::state).toList());
             }
             case ResultOrError.Failure(var refusal) ->
-                    response.setErrorCode(RetriedErrors.replacingStorageError(ApiKeys.DESCRIBE_PRODUCERS, refusal.error().code()).code())
-                    .setErrorMessage(refusal.message());
+                response.setErrorCode(RetriedErrors.replacingStorageError(
+                                        ApiKeys.DESCRIBE_PRODUCERS,
+                                        refusal.error().code())
+                                .code())
+                        .setErrorMessage(refusal.message());
         };
     }
 

@@ -26,9 +26,9 @@ final class LaneAdvice {
         if (Lanes.of(clientId).count(server) == Lanes.MAX
                 || advised.size() >= MAX_LINES
                 || advised.contains(id.hashCode())) {
-                    return;
-                }
-                advised.add(id.hashCode());
+            return;
+        }
+        advised.add(id.hashCode());
         LOG.warn(
                 "a client sends only one partition in each request, so its latency is high."
                         + " Add lanes=N to its client.id, where N is a quarter of its partition count and at"

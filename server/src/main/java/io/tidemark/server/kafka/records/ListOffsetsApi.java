@@ -106,9 +106,11 @@ public final class ListOffsetsApi {
             ListOffsetsRequest request, int partition, ResultOrError<OffsetLookupResult> answer) {
         ListOffsetsPartitionResponse response = new ListOffsetsPartitionResponse().setPartitionIndex(partition);
         return switch (answer) {
-            case ResultOrError.Failure(var refusal) -> response.setErrorCode(refusal.error().code());
+            case ResultOrError.Failure(var refusal) ->
+                response.setErrorCode(refusal.error().code());
             case ResultOrError.Success(var found) -> {
-                response.setOffset(found.offset().orElse(-1L)).setTimestamp(found.timestampMs().orElse(-1L));
+                response.setOffset(found.offset().orElse(-1L))
+                        .setTimestamp(found.timestampMs().orElse(-1L));
                 // Older protocol versions have no leader epoch field. Setting it would make serialization fail.
                 if (request.version() >= FIRST_VERSION_WITH_LEADER_EPOCH) {
                     response.setLeaderEpoch(found.leaderEpoch().orElse(-1));

@@ -3,7 +3,6 @@ package io.tidemark.server.kafka.records;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.KafkaError;
-import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.RecordError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
@@ -230,14 +229,16 @@ public final class ProduceApi {
         PartitionProduceResponse response = new PartitionProduceResponse().setIndex(partition);
         return switch (answer) {
             case ResultOrError.Success(var appended) ->
-                    response.setBaseOffset(appended.baseOffset())
-                    .setLogAppendTimeMs(appended.logAppendTimeMs().orElse(-1L))
-                    .setLogStartOffset(appended.logStartOffset());
+                response.setBaseOffset(appended.baseOffset())
+                        .setLogAppendTimeMs(appended.logAppendTimeMs().orElse(-1L))
+                        .setLogStartOffset(appended.logStartOffset());
             case ResultOrError.Failure(var refusal) ->
-                    response.setErrorCode(errorCode(version, refusal.error()))
-                    .setErrorMessage(refusal.message())
-                    .setBaseOffset(-1)
-                    .setRecordErrors(refusal.recordErrors().stream().map(ProduceApi::recordError).toList());
+                response.setErrorCode(errorCode(version, refusal.error()))
+                        .setErrorMessage(refusal.message())
+                        .setBaseOffset(-1)
+                        .setRecordErrors(refusal.recordErrors().stream()
+                                .map(ProduceApi::recordError)
+                                .toList());
         };
     }
 

@@ -218,7 +218,8 @@ final class ClusterMembershipTest {
     @Test
     void startThatGivesUpLeavesNoRegistration() {
         Server a = new Server("a");
-        a.table.loseIf(call -> call.kind() == CallType.PUT ? Optional.of(FaultInjector.Loss.LOST_REPLY) : Optional.empty());
+        a.table.loseIf(
+                call -> call.kind() == CallType.PUT ? Optional.of(FaultInjector.Loss.LOST_REPLY) : Optional.empty());
 
         assertThatThrownBy(a.list::join).isInstanceOf(StoreUnavailableException.class);
 
