@@ -203,7 +203,7 @@
       <id>mutation</id>
       <properties>
         <excludedGroups>endpoint</excludedGroups>
-        <targetClasses>io.tidemark.sweep.*,io.tidemark.ops.copy.*,io.tidemark.maintenance.compaction.*,io.tidemark.ops.repair.*,io.tidemark.maintenance.Join*,io.tidemark.maintenance.EraseKeysStep*,io.tidemark.maintenance.MergeCommit*,io.tidemark.produce.ErasureService*,io.tidemark.layout.ErasureOrders*</targetClasses>
+        <targetClasses>io.tidemark.sweep.*,io.tidemark.ops.copy.*,io.tidemark.maintenance.compaction.*,io.tidemark.ops.repair.*,io.tidemark.maintenance.Join*,io.tidemark.maintenance.EraseKeysStep*,io.tidemark.maintenance.MergeCommit*,io.tidemark.produce.ErasureService*,io.tidemark.layout.ErasureRequests*</targetClasses>
         <targetTests>io.tidemark.sweep.*Test,io.tidemark.ops.copy.*Test,io.tidemark.maintenance.compaction.*Test,io.tidemark.ops.repair.*Test,io.tidemark.maintenance.*Test,io.tidemark.table.TableHoldTest</targetTests>
         <threads>2</threads>
       </properties>

@@ -2,7 +2,7 @@ package io.tidemark;
 
 import io.tidemark.ops.migration.LayoutRaisingItemStore;
 import io.tidemark.partition.SizeRoutingObjectStore;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -22,12 +22,12 @@ public final class LogStores {
     final ItemStore retryingItems;
     final ObjectStore objects;
     final ObjectStore retryingObjects;
-    final Optional<TimeStepIndex> timeIndex;
+    final Optional<InMemoryTimeIndex> timeIndex;
     private final RuntimeEnvironment environment;
     private final RegistryStore registry;
 
     private LogStores(
-            ObjectStore bucket, ItemStore table, Optional<TimeStepIndex> timeIndex, RuntimeEnvironment environment) {
+            ObjectStore bucket, ItemStore table, Optional<InMemoryTimeIndex> timeIndex, RuntimeEnvironment environment) {
         this.items = LayoutRaisingItemStore.of(table);
         this.retryingItems = new RetryingItemStore(items, environment);
         this.objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
@@ -43,7 +43,7 @@ public final class LogStores {
     }
 
     /** Returns stores that only this process uses. All items pass through the in-memory time index. */
-    public static LogStores withTimeIndex(ObjectStore bucket, TimeStepIndex index, RuntimeEnvironment environment) {
+    public static LogStores withTimeIndex(ObjectStore bucket, InMemoryTimeIndex index, RuntimeEnvironment environment) {
         return new LogStores(bucket, index, Optional.of(index), environment);
     }
 

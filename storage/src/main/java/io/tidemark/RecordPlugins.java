@@ -1,7 +1,7 @@
 package io.tidemark;
 
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.produce.BatchProduceService;
 import io.tidemark.record.ValueCheck;
 import io.tidemark.topic.TopicName;
@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
 public record RecordPlugins(
         Function<TopicName, ValueCheck> valueChecks,
         Supplier<UnaryOperator<DeliveredRecord>> decoders,
-        RecordFilter.Compiler filters) {
+        DeliveryFilter.Compiler filters) {
     /** For tools that neither write nor deliver records. It refuses each value to validate, and each filter. */
     public static final RecordPlugins NONE =
-            new RecordPlugins(BatchProduceService.NO_REGISTRY, UnaryOperator::identity, RecordFilter.Compiler.NONE);
+            new RecordPlugins(BatchProduceService.NO_REGISTRY, UnaryOperator::identity, DeliveryFilter.Compiler.NONE);
 }

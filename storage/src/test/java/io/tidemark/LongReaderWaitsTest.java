@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.layout.Subscription;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -98,7 +98,7 @@ final class LongReaderWaitsTest {
                                 starts.get(0),
                                 (name, records) -> {
                                     delivered.addAndGet(records.size());
-                                    return new Answer.Handled();
+                                    return new Response.Handled();
                                 },
                                 RequestDeadline.NONE,
                                 _ -> {}));

@@ -9,7 +9,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.layout.Places;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.BatchWriter;
@@ -172,7 +172,7 @@ final class OneRecordPageTest {
                         .map(block -> "(offset %d, byte %d, %d)"
                                 .formatted(block.baseOffset(), block.position(), block.maxTimestampMs()));
             case "spans" ->
-                ((Places.InSegment) TimeIndexEntry.decode(key, item).places().orElseThrow())
+                ((BatchLocations.InSegment) TimeIndexEntry.decode(key, item).locations().orElseThrow())
                         .spans().stream()
                                 .map(span -> "(offset %d, byte %d, %d)"
                                         .formatted(span.baseOffset(), span.position(), span.maxTimestampMs()));

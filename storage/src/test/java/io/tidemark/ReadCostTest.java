@@ -158,7 +158,7 @@ final class ReadCostTest {
     }
 
     @Test
-    void lookupOfTheLargestTimestampUsesItsPlace() {
+    void lookupOfTheLargestTimestampUsesItsLocation() {
         Reader reader = reader(SEGMENT);
         long last = SEGMENT.head(SEGMENT.topic().partition(0)).offsets().high() - 1;
 

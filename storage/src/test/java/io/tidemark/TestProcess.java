@@ -9,7 +9,7 @@ import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.FetchRequest;
@@ -76,7 +76,7 @@ public final class TestProcess {
     private final Log log;
     private volatile Function<TopicName, ValueCheck> valueChecks = RecordPlugins.NONE.valueChecks();
     private volatile Supplier<UnaryOperator<DeliveredRecord>> decoders = RecordPlugins.NONE.decoders();
-    private volatile RecordFilter.Compiler filters = RecordPlugins.NONE.filters();
+    private volatile DeliveryFilter.Compiler filters = RecordPlugins.NONE.filters();
 
     public TestProcess(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this(objects, items, environment, TidemarkSettings.DEFAULT);
@@ -88,14 +88,14 @@ public final class TestProcess {
     }
 
     public TestProcess(LogStores stores, TidemarkSettings settings) {
-        RecordFilter.Compiler currentFilters = new RecordFilter.Compiler() {
+        DeliveryFilter.Compiler currentFilters = new DeliveryFilter.Compiler() {
             @Override
-            public ResultOrError<RecordFilter> compile(List<String> patterns) {
+            public ResultOrError<DeliveryFilter> compile(List<String> patterns) {
                 return filters.compile(patterns);
             }
 
             @Override
-            public ResultOrError<RecordFilter> compile(String conditions) {
+            public ResultOrError<DeliveryFilter> compile(String conditions) {
                 return filters.compile(conditions);
             }
         };
@@ -125,7 +125,7 @@ public final class TestProcess {
         decoders = replacement;
     }
 
-    public void useFilters(RecordFilter.Compiler replacement) {
+    public void useFilters(DeliveryFilter.Compiler replacement) {
         filters = replacement;
     }
 

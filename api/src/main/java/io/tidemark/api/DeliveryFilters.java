@@ -10,8 +10,8 @@ import io.tidemark.common.ErrorName;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.delivery.RecordFilter;
-import io.tidemark.delivery.RecordFilter.Verdict;
+import io.tidemark.delivery.DeliveryFilter;
+import io.tidemark.delivery.DeliveryFilter.Verdict;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.range.Uncompared;
 import io.tidemark.record.RecordHeader;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Compiles record filters. Subscriptions follow Lambda's rules, and replays follow the rules of reads. Thread-safe. */
-public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Compiler {
+public record DeliveryFilters(SchemaLookup schemas) implements DeliveryFilter.Compiler {
     /** A flag in a replay's stored conditions: an asterisk is a wildcard. In release 0.12.0, it matched only itself. */
     public static final String WILDCARDS = "wildcards";
 
@@ -32,12 +32,12 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
     public static final String TEXT_SEARCH = "text_search";
 
     @Override
-    public ResultOrError<RecordFilter> compile(List<String> patterns) {
+    public ResultOrError<DeliveryFilter> compile(List<String> patterns) {
         return EventFilter.compiler(schemas).compile(patterns);
     }
 
     @Override
-    public ResultOrError<RecordFilter> compile(String conditions) {
+    public ResultOrError<DeliveryFilter> compile(String conditions) {
         try {
             List<String> known = Stream.concat(RouteTable.RANGE_PARAMETERS.stream(), Stream.of(WILDCARDS, TEXT_SEARCH))
                     .toList();
@@ -53,8 +53,8 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                         .named(ErrorName.INVALID_CONDITION);
             }
             return ResultOrError.of(RangeFilters.of(compiled, schemas)
-                    .<RecordFilter>map(read -> delivered -> test(read, withoutReplayHeader(delivered.record())))
-                    .orElse(RecordFilter.ALL));
+                    .<DeliveryFilter>map(read -> delivered -> test(read, withoutReplayHeader(delivered.record())))
+                    .orElse(DeliveryFilter.ALL));
         } catch (HttpErrorException e) {
             return ResultOrError.failure(new KafkaErrorDetails(
                     KafkaError.INVALID_REQUEST, String.valueOf(e.getMessage()), List.of(), e.errorName()));
@@ -86,7 +86,7 @@ public record DeliveryFilters(SchemaLookup schemas) implements RecordFilter.Comp
                 if (read.uncomparedIn(record)
                         .filter(Uncompared.Example::needsDecimalMark)
                         .isPresent()) {
-                    throw new RecordFilter.UndecidedException(
+                    throw new DeliveryFilter.UndecidedException(
                             ErrorName.DECIMAL_MARK_NEEDED,
                             "whether the record at offset " + record.offset()
                                     + " matches depends on the decimal separator."

@@ -10,7 +10,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.NewPayload;
 import io.tidemark.api.json.SchemaChoice;
 import io.tidemark.api.schemas.LoggedRegistration;
-import io.tidemark.api.schemas.SubjectRights;
+import io.tidemark.api.schemas.SubjectPermissions;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.registry.subject.Subject;
@@ -127,7 +127,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     }
 
     private SubjectVersion find(String name, SchemaChoice choice) {
-        new SubjectRights(request.permissions()).requireRead(name);
+        new SubjectPermissions(request.permissions()).requireRead(name);
         Subject subject = schemas.subjects().existing(name, /* includeDeleted= */ false);
         if (choice.id().isEmpty()) {
             return SubjectReader.version(
@@ -147,7 +147,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
                     "This route registers schemas only under " + Subject.forKeysOf(topic) + " and "
                             + Subject.forValuesOf(topic) + ". Register others with POST /subjects/SUBJECT/versions."));
         }
-        new SubjectRights(request.permissions()).requireRegister(subject);
+        new SubjectPermissions(request.permissions()).requireRegister(subject);
         // A mistyped topic must not leave a subject behind.
         HttpErrorConverter.valueOf(topics.find(topic, List.of()));
         SchemaDefinition definition =

@@ -84,17 +84,17 @@ record QueueRoutes(
     }
 
     private ApiReply list(ApiRequest request) {
-        PermissionChecker rights = request.permissions();
+        PermissionChecker permissions = request.permissions();
         Iterator<QueueName> rest = queues.list(
                         request.query().text("page_token").map(QueueJson::readPageToken))
-                .filter(name -> rights.allows(
+                .filter(name -> permissions.allows(
                         AclOperation.DESCRIBE, ResourceType.GROUP, name.group().value()))
                 .iterator();
         List<QueueName> names = new ArrayList<>();
         Map<String, Integer> unlisted = new TreeMap<>();
         while (names.size() < PAGE_SIZE && rest.hasNext()) {
             QueueName name = rest.next();
-            if (rights.maySeeTopic(name.topic().value())) {
+            if (permissions.maySeeTopic(name.topic().value())) {
                 names.add(name);
             } else {
                 unlisted.merge(name.group().value(), 1, Integer::sum);
@@ -126,7 +126,7 @@ record QueueRoutes(
                 name,
                 wanted.start(),
                 defaults,
-                letters -> request.permissions().check(AclOperation.WRITE, ResourceType.TOPIC, letters.value())));
+                deadLetters -> request.permissions().check(AclOperation.WRITE, ResourceType.TOPIC, deadLetters.value())));
         if (!created.isNew()) {
             request.changesNothing();
         }
@@ -135,7 +135,7 @@ record QueueRoutes(
     }
 
     /** Returns the wanted configs that the group lacks. Whoever names the dead-letter topic must be able to write to it. */
-    private List<TopicConfigChange> missingConfigs(GroupId group, QueueJson.Creation wanted, PermissionChecker rights) {
+    private List<TopicConfigChange> missingConfigs(GroupId group, QueueJson.Creation wanted, PermissionChecker permissions) {
         List<TopicConfigChange> all =
                 new ArrayList<>(wanted.hasDeadLetters() ? QueueAdmin.deadLetterDefaults(group) : List.of());
         wanted.retryBackoff().map(QueueAdmin::retryBackoff).ifPresent(all::add);
@@ -155,7 +155,7 @@ record QueueRoutes(
                                     + " that is not a valid topic name. Set the group's "
                                     + GroupConfigKey.DEAD_LETTER_TOPIC.configName()
                                     + " first, or create the queue without dead letters (\"dead_letters\":false)."));
-            rights.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
+            permissions.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
         }
         return missing;
     }
@@ -206,7 +206,7 @@ record QueueRoutes(
         ApiReply reply = control(request, functions::redrive);
         return reply.withWarning(lastRedrive(request)
                 .filter(now -> now.end()
-                        <= before.filter(last -> last.letters().equals(now.letters()))
+                        <= before.filter(last -> last.deadLetters().equals(now.deadLetters()))
                                 .map(QueueFunction.Redrive::next)
                                 .orElse(0L))
                 .map(now -> SubscriptionJson.NOTHING_TO_REDRIVE));
@@ -230,7 +230,7 @@ record QueueRoutes(
     private QueueData queue(ApiRequest request, QueueStatus queue, QueueAges ages, List<Move> moves) {
         Optional<Long> deadLetters = queue.deadLetterTopic()
                 .filter(topic -> request.permissions().maySeeTopic(topic.value()))
-                .flatMap(topic -> queues.countLetters(queue.name(), topic));
+                .flatMap(topic -> queues.countDeadLetters(queue.name(), topic));
         Optional<QueueFunctionData> function = HttpErrorConverter.valueOf(functions.find(queue.name()))
                 .map(found ->
                         QueueFunctionJson.write(found, functions.redriveLag(found), sight(request), clock.millis()));
@@ -238,11 +238,11 @@ record QueueRoutes(
     }
 
     private static Sight sight(ApiRequest request) {
-        PermissionChecker rights = request.permissions();
-        if (rights.allowsOnCluster(AclOperation.ALTER)) {
+        PermissionChecker permissions = request.permissions();
+        if (permissions.allowsOnCluster(AclOperation.ALTER)) {
             return Sight.ALL;
         }
-        return rights.allows(
+        return permissions.allows(
                         AclOperation.READ, ResourceType.TOPIC, request.topic().value())
                 ? Sight.NO_SECRETS
                 : Sight.HOST;

@@ -25,7 +25,7 @@ final class RangePoll {
     private final RangeSelection selection;
     private final FunctionInvocation invocation;
     private final boolean isServer;
-    private final Function<Optional<String>, Answer> pages;
+    private final Function<Optional<String>, Result> pages;
     private final Duration maxWait;
     private final Instant end;
 
@@ -41,7 +41,7 @@ final class RangePoll {
     private boolean hasOwnToken;
 
     /** A page, and the function that writes it as a reply. */
-    record Answer(RangePage page, Function<RangePage, ApiReply> writer) {}
+    record Result(RangePage page, Function<RangePage, ApiReply> writer) {}
 
     /**
      * Begins the wait.
@@ -56,7 +56,7 @@ final class RangePoll {
             FunctionInvocation invocation,
             boolean isServer,
             Duration maxWait,
-            Function<Optional<String>, Answer> pages) {
+            Function<Optional<String>, Result> pages) {
         this.newRecords = newRecords;
         this.clock = clock;
         this.selection = selection;
@@ -70,8 +70,8 @@ final class RangePoll {
 
     /** Tries once. If the reader has caught up and time is left, the reply is followed by that of the next try. */
     ApiReply next(Optional<String> token) {
-        Answer answer = pages.apply(token);
-        RangePage page = answer.page();
+        Result result = pages.apply(token);
+        RangePage page = result.page();
         // The wait of a long poll counts as the reader's pause.
         long pauseMs = page.retryAfter().toMillis();
         Duration retryAfter = Duration.ofMillis(Math.max(0, pauseMs - maxWait.toMillis()));
@@ -82,7 +82,7 @@ final class RangePoll {
                         : fixed);
         hasOwnToken |= start.flatMap(RangePage.Start::token).isPresent();
         uncompared = uncompared.plus(page.uncompared());
-        ApiReply reply = answer.writer()
+        ApiReply reply = result.writer()
                 .apply(new RangePage(
                         page.records(),
                         page.nextToken(),

@@ -154,7 +154,7 @@ record TimeRangeRoutes(
                 request.header("last-event-id").filter(id -> !id.isEmpty()).or(() -> token));
     }
 
-    private RangePoll.Answer page(ApiRequest request, Read read, Optional<String> token) {
+    private RangePoll.Result page(ApiRequest request, Read read, Optional<String> token) {
         FunctionInvocation invocation = request.invocation();
         boolean isBinary = request.answerType() == MediaType.OCTETS;
         RangePageJson json = new RangePageJson(read.form(), schemas);
@@ -174,7 +174,7 @@ record TimeRangeRoutes(
         invocation.add(InvocationMetric.RECORDS, found.records().size());
         int maxParallel = splitReplies.offeredWidth(request, found.readBytes());
         boolean isCompacted = found.start().isPresent() && isCompacted(read.selection());
-        return new RangePoll.Answer(
+        return new RangePoll.Result(
                 found,
                 page -> isBinary
                         ? ApiReply.binary(BinaryRangePage.of(page, read.follows(), maxParallel, isCompacted)

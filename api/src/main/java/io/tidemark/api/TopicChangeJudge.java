@@ -5,7 +5,7 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.json.ConfigWords;
-import io.tidemark.api.json.Consents;
+import io.tidemark.api.json.Confirmations;
 import io.tidemark.common.ErrorName;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
@@ -15,7 +15,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.ProblemData.Need;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * @param topic the state that the change is based on. If another request changes it first, the check is repeated.
  * @param allowed the request's list {@code allow}
  */
-record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<Consent> allowed) {
+record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<RiskyChange> allowed) {
     void checkConfigs(TopicConfig after) {
         List<Need> unconfirmed = new ArrayList<>();
         boolean deletesRows = false;
@@ -46,13 +46,13 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
         }
         // A table keeps its rows when its topic has become empty.
         if (!unconfirmed.isEmpty() && (deletesRows || hasRecords())) {
-            throw Consents.refusal(unconfirmed);
+            throw Confirmations.refusal(unconfirmed);
         }
     }
 
     void checkPartitions(int count) {
         boolean isCompacted = topic.config().isCompacted();
-        if ((!isCompacted && allowed.contains(Consent.MORE_PARTITIONS)) || !hasRecords()) {
+        if ((!isCompacted && allowed.contains(RiskyChange.MORE_PARTITIONS)) || !hasRecords()) {
             return;
         }
         if (isCompacted) {
@@ -63,8 +63,8 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
                             + " topic with more partitions.",
                     ErrorDetails.of(ErrorName.COMPACTED_TOPIC_HAS_RECORDS)));
         }
-        throw Consents.refusal(List.of(new Need(
-                Consent.MORE_PARTITIONS,
+        throw Confirmations.refusal(List.of(new Need(
+                RiskyChange.MORE_PARTITIONS,
                 "Increasing the partitions from " + topic.partitionCount() + " to " + count
                         + " cannot be undone, and moves keys to other partitions."
                         + " A consumer that is behind can then receive a key's newer records before its older ones.")));
@@ -118,7 +118,7 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
             return Optional.empty();
         }
         if (!topic.config().cleanupPolicy().contains(policy)) {
-            return Optional.of(need(Consent.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
+            return Optional.of(need(RiskyChange.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
         }
         return isLower(name, after) ? lowerRetention(name, after, "records") : Optional.empty();
     }
@@ -136,12 +136,12 @@ record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets
     }
 
     private Optional<Need> lowerRetention(String cause, TopicConfig after, String loss) {
-        return Optional.of(need(Consent.LOWER_RETENTION, cause, after, loss));
+        return Optional.of(need(RiskyChange.LOWER_RETENTION, cause, after, loss));
     }
 
-    private Need need(Consent consent, String cause, TopicConfig after, String loss) {
+    private Need need(RiskyChange risk, String cause, TopicConfig after, String loss) {
         return new Need(
-                consent,
+                risk,
                 "Changing " + cause + " from " + inWords(topic.config(), cause) + " to " + inWords(after, cause)
                         + " can delete " + loss + ".");
     }

@@ -26,7 +26,7 @@ import io.tidemark.table.TableAdmin;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.NewTopicData;
 import io.tidemark.wire.TopicChange;
 import java.util.List;
@@ -81,7 +81,7 @@ record TopicRoutes(
                 token,
                 this::page,
                 topic -> request.permissions().maySeeTopic(topic.name().value()),
-                // A token is a place in the order of topics, which treats '.' as '_'.
+                // A token is a position in the order of topics, which treats '.' as '_'.
                 topic -> topic.name().value().replace('.', '_'));
         return ApiReply.json(200, resources.topics(page.entries(), page.next(), operationsWantedBy(request)));
     }
@@ -128,7 +128,7 @@ record TopicRoutes(
             request.describeChange(Change.of("partitions", count));
         }
         // A request without the list needs no confirmation. The judge still refuses what no confirmation can allow.
-        List<Consent> allowed = growth.allow().orElse(List.of(Consent.MORE_PARTITIONS));
+        List<RiskyChange> allowed = growth.allow().orElse(List.of(RiskyChange.MORE_PARTITIONS));
         Consumer<Topic> judge = before -> new TopicChangeJudge(tables, offsets, before, allowed).checkPartitions(count);
         Topic topic = HttpErrorConverter.valueOf(topics.grow(request.topic(), count, growth.validateOnly(), judge));
         return ApiReply.json(200, resources.topic(topic));

@@ -16,7 +16,7 @@ import io.tidemark.queue.Acknowledgements;
 import io.tidemark.queue.QueueService;
 import io.tidemark.queue.function.QueueFunctionService;
 import io.tidemark.queue.group.GroupConfigKey;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -151,7 +151,7 @@ class OpenApiCheckerTest {
             assertLimit(request, "lock_ms/maximum", Acknowledgements.MAX_LOCK_TIME.toMillis());
         }
         for (String request : List.of("SubscriptionSeek", "OffsetReset", "TopicChange", "ConfigChanges")) {
-            assertLimit(request, "allow/maxItems", Consent.values().length);
+            assertLimit(request, "allow/maxItems", RiskyChange.values().length);
         }
     }
 

@@ -8,7 +8,7 @@ import io.tidemark.RecordPlugins;
 import io.tidemark.TidemarkServices;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.common.Bytes;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.schemas.record.RecordEncoder;
@@ -73,7 +73,7 @@ final class SampleOrders {
                 store.items(),
                 new RuntimeEnvironment(clock, new SecureRandom(), duration -> {}, Runnable::run));
         this.registry = new SchemaRegistry(stores.registry());
-        RecordPlugins plugins = RecordSchemas.plugins(registry, RecordFilter.Compiler.NONE, clock);
+        RecordPlugins plugins = RecordSchemas.plugins(registry, DeliveryFilter.Compiler.NONE, clock);
         this.log = new TidemarkServices(stores, TidemarkSettings.DEFAULT, plugins).log();
         int id = registry.registrar()
                 .register(

@@ -6,7 +6,7 @@ import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.layout.TableIdItem;
 import io.tidemark.ops.repair.LogRepair;
-import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.Cutover;
 import io.tidemark.ops.repair.TableRestore;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
@@ -83,7 +83,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         RestoreText text = new RestoreText(
                 out, spec.commandLine().getErr(), location.awsSettings().orElseThrow());
         try (ItemAndObjectStores stores = ItemAndObjectStores.openForMigration(location, environment)) {
-            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
+            Cutover log = new Cutover(stores.objects(), stores.items(), environment);
             stores.checkLayout(environment);
             if (log.ownership().isOwner()) {
                 adopt(log, Optional.empty());
@@ -97,7 +97,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         }
     }
 
-    private void takeOver(LogSwitch log, ItemAndObjectStores stores, RestoreText text, RuntimeEnvironment environment)
+    private void takeOver(Cutover log, ItemAndObjectStores stores, RestoreText text, RuntimeEnvironment environment)
             throws StartupException {
         boolean isOwnerUnknown = log.ownership().mayHaveUnknownOwner();
         Optional<String> owner =
@@ -167,7 +167,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
      * a different bucket, or may bring back erased records.
      */
     private void confirm(
-            LogSwitch log,
+            Cutover log,
             ItemAndObjectStores stores,
             String table,
             Optional<ItemStore> old,
@@ -190,7 +190,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         if (risks.isEmpty()) {
             confirmation.require(() -> effect + prompt);
         } else {
-            confirmation.requireConsent(effect + String.join(" ", risks), prompt);
+            confirmation.requireConfirmation(effect + String.join(" ", risks), prompt);
         }
     }
 
@@ -200,7 +200,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
                 .filter(name -> !stores.objects().bucketName().equals(Optional.of(name)));
     }
 
-    private void requireObjects(LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
+    private void requireObjects(Cutover log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (log.lacksObjects()) {
             throw new CommandFailure("the table " + text.table() + " refers to missing objects. Check the bucket name."
                     + " If it is correct, repair the table first:\n  " + repairCommand(log, stores, text, old));
@@ -213,7 +213,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
     }
 
     private static String repairCommand(
-            LogSwitch log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
+            Cutover log, ItemAndObjectStores stores, RestoreText text, Optional<ItemStore> old) {
         if (old.isEmpty()) {
             return text.tidemark("repair", text.table());
         }
@@ -237,7 +237,7 @@ final class AdoptBucketCommand implements Callable<Integer> {
         return text.tidemark("repair", text.table());
     }
 
-    private static Optional<LogSwitch.Outcome> adopt(LogSwitch log, Optional<ItemStore> old) {
+    private static Optional<Cutover.Outcome> adopt(Cutover log, Optional<ItemStore> old) {
         try {
             return log.adopt(old);
         } catch (RuntimeException e) {

@@ -114,7 +114,7 @@ final class CopyCommand implements Callable<Integer> {
                             // The maintenance of a deployment removes the bytes, but no server runs on a backup.
                             if (to instanceof StorageBackend.Directory) {
                                 line.clear();
-                                confirmation.requireConsent(ERASING.formatted(until), "Copy now?");
+                                confirmation.requireConfirmation(ERASING.formatted(until), "Copy now?");
                             }
                         });
             }

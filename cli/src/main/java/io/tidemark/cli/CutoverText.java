@@ -2,7 +2,7 @@ package io.tidemark.cli;
 
 import io.tidemark.api.json.ConfigWords;
 import io.tidemark.cli.client.Terminal;
-import io.tidemark.ops.repair.LogSwitch.CarriedOffsets;
+import io.tidemark.ops.repair.Cutover.CarriedOffsets;
 import io.tidemark.ops.repair.RevertedSettings;
 import io.tidemark.ops.repair.RevertedSettings.ConfigChange;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.ops.repair.ErasurePlan;
-import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.Cutover;
 import io.tidemark.ops.repair.ReplacedLog;
 import io.tidemark.ops.repair.RevertedSettings;
 import io.tidemark.server.ItemAndObjectStores;
@@ -38,7 +38,7 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         Optional<String> risk = preview.erasures().risk();
         String mismatch = describeMismatch(preview.replaced());
         if (risk.isPresent() || !mismatch.isEmpty()) {
-            confirmation.requireConsent((missingDirectoryNote + mismatch + risk.orElse("")).strip(), prompt);
+            confirmation.requireConfirmation((missingDirectoryNote + mismatch + risk.orElse("")).strip(), prompt);
         } else {
             confirmation.require(() -> prompt);
         }
@@ -71,20 +71,20 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         };
     }
 
-    private LogSwitch.Outcome prepare(Path copy, Optional<EmbeddedStore> old) {
+    private Cutover.Outcome prepare(Path copy, Optional<EmbeddedStore> old) {
         try (ItemAndObjectStores stores = ItemAndObjectStores.open(new StorageBackend.Directory(copy), environment)) {
-            LogSwitch log = new LogSwitch(stores.objects(), stores.items(), environment);
+            Cutover log = new Cutover(stores.objects(), stores.items(), environment);
             if (log.lacksObjects()) {
                 throw new CommandFailure("not restored: objects are missing from the backup."
                         + " Run `tidemark repair --data` on a copy of it.");
             }
-            return log.follow(old.map(store -> new LogSwitch.Replaced(store.objects(), store.items())));
+            return log.follow(old.map(store -> new Cutover.Replaced(store.objects(), store.items())));
         } catch (StartupException e) {
             throw new CommandFailure("not restored: the copy of the backup cannot be opened: " + e.getMessage());
         }
     }
 
-    private static List<String> describe(LogSwitch.Outcome outcome) {
+    private static List<String> describe(Cutover.Outcome outcome) {
         List<String> lines = new ArrayList<>();
         lines.add(outcome.dropped()
                 .map(count -> "Dropped " + RepairText.count(count, "record")

@@ -3,7 +3,7 @@ package io.tidemark.cli;
 import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.LocalServer;
-import io.tidemark.server.LogFormat;
+import io.tidemark.server.ServerLogFormat;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.ServerOptions;
@@ -165,14 +165,14 @@ final class LocalCommand implements Callable<Integer> {
             paramLabel = "FORMAT",
             converter = Format.class,
             description = "text, or json for one object per line (default text)")
-    LogFormat logFormat = LogFormat.TEXT;
+    ServerLogFormat logFormat = ServerLogFormat.TEXT;
 
     @Override
     public Integer call() throws StartupException {
         ServerOptions options = options();
         LoggingSetup.formatLines();
         LoggingSetup.setLevel(options.logLevel());
-        if (logFormat == LogFormat.TEXT) {
+        if (logFormat == ServerLogFormat.TEXT) {
             return start(options);
         }
         LoggingSetup.formatAsJson();
@@ -197,7 +197,7 @@ final class LocalCommand implements Callable<Integer> {
                 server.url(),
                 server.kafkaAddress(),
                 secondsSinceStart());
-        spec.commandLine().getOut().println(logFormat == LogFormat.JSON ? LoggingSetup.jsonLine(ready) : ready);
+        spec.commandLine().getOut().println(logFormat == ServerLogFormat.JSON ? LoggingSetup.jsonLine(ready) : ready);
         return ExitCode.OK;
     }
 
@@ -327,12 +327,12 @@ final class LocalCommand implements Callable<Integer> {
         }
     }
 
-    static final class Format implements ITypeConverter<LogFormat> {
+    static final class Format implements ITypeConverter<ServerLogFormat> {
         @Override
-        public LogFormat convert(String text) {
+        public ServerLogFormat convert(String text) {
             return switch (text) {
-                case "text" -> LogFormat.TEXT;
-                case "json" -> LogFormat.JSON;
+                case "text" -> ServerLogFormat.TEXT;
+                case "json" -> ServerLogFormat.JSON;
                 default -> throw new TypeConversionException(text + " is neither text nor json");
             };
         }

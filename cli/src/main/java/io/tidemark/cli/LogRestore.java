@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Repairs and audits a restored table, and tells the user what a switch to it loses, and how to make it. */
+/** Repairs and audits a restored table, and tells the user what a cutover to it loses, and how to make it. */
 record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEnvironment environment) {
     private static final String TABLE_IN_TERRAFORM = "module.tidemark.aws_dynamodb_table.log";
 
@@ -156,7 +156,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
     }
 
     private static long endOf(Log log, Topic topic) {
-        return TopicRescue.offsetsOf(log, topic).stream()
+        return SingleTopicRestore.offsetsOf(log, topic).stream()
                 .mapToLong(offsets -> offsets.dropped().keptBetween(0, offsets.highWatermark()))
                 .sum();
     }

@@ -106,7 +106,7 @@ final class MigrateCommand implements Callable<Integer> {
         public void accept(Migration.Progress progress) {
             if (!clock.instant().isBefore(next)) {
                 next = clock.instant().plus(PROGRESS_INTERVAL);
-                err.println(progress.items() + " items so far, at " + progress.place());
+                err.println(progress.items() + " items so far, at " + progress.subject());
                 err.flush();
             }
         }

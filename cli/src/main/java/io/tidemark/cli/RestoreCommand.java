@@ -39,8 +39,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command {@code tidemark restore}: pauses maintenance, and restores the table of a deployment under a new name. Then
- * {@link LogRestore} prepares the switch to that table, or {@link TopicRescue} reads one topic from it.
+ * The command {@code tidemark restore}: pauses maintenance, and restores the table of a deployment under a new name.
+ * Then {@link LogRestore} prepares the cutover to that table, or {@link SingleTopicRestore} reads one topic from it.
  *
  * <p>It stores nothing about its progress. Each step finds out what is left to do, so a second run continues the first.
  */
@@ -214,9 +214,9 @@ final class RestoreCommand implements Callable<Integer> {
             return;
         }
         // A wrong file name must not show only after hours.
-        try (RescueFile file = RescueFile.create(output.orElseThrow())) {
+        try (TopicRestoreFile file = TopicRestoreFile.create(output.orElseThrow())) {
             restoreStores(live, restore, text);
-            new TopicRescue(live, restore.newTable(), text, environment).run(new TopicName(topic.get()), key, file);
+            new SingleTopicRestore(live, restore.newTable(), text, environment).run(new TopicName(topic.get()), key, file);
         }
     }
 
@@ -253,7 +253,8 @@ final class RestoreCommand implements Callable<Integer> {
             text.say("table", restore.newTable() + " is ready. To delete it when you no longer need it:");
             text.command(text.aws("delete-table", restore.newTable()));
             LongConsumer show = n -> line.show(() -> "removed " + RepairText.count(n, "delete marker") + " ...");
-            // A rescue reads no file of an Iceberg table, and nothing would delete those of a dropped table again.
+            // A single-topic restore reads no file of an Iceberg table, and nothing would delete those of a dropped
+            // table again.
             Optional<Long> removed =
                     restore.bringBackObjects(live.backups(), topic.isEmpty(), environment.executor(), show);
             line.clear();

@@ -39,7 +39,7 @@ record RestoreText(PrintWriter out, PrintWriter err, AwsSettings deployment) {
     String tidemark(String command, String table, String... options) {
         List<String> words =
                 new ArrayList<>(List.of("tidemark", command, "--table", table, "--bucket", deployment.bucket()));
-        words.addAll(place("--endpoint"));
+        words.addAll(storageOptions("--endpoint"));
         words.addAll(List.of(options));
         return shell(words);
     }
@@ -50,12 +50,12 @@ record RestoreText(PrintWriter out, PrintWriter err, AwsSettings deployment) {
 
     String aws(String command, String table, String... options) {
         List<String> words = new ArrayList<>(List.of("aws", "dynamodb", command, "--table-name", table));
-        words.addAll(place("--endpoint-url"));
+        words.addAll(storageOptions("--endpoint-url"));
         words.addAll(List.of(options));
         return shell(words);
     }
 
-    private List<String> place(String endpointOption) {
+    private List<String> storageOptions(String endpointOption) {
         List<String> words = new ArrayList<>();
         deployment.region().ifPresent(region -> words.addAll(List.of("--region", region)));
         deployment.endpoint().ifPresent(url -> words.addAll(List.of(endpointOption, url.toString())));

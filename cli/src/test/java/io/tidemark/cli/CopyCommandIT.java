@@ -118,7 +118,7 @@ class CopyCommandIT {
     }
 
     @Test
-    void directoryGetsAnUnfinishedErasureOnlyWithConsent() throws IOException {
+    void directoryGetsAnUnfinishedErasureOnlyWithConfirmation() throws IOException {
         ReleasedSample.ofRelease("0.10.0", directory);
         String from = "--data=" + directory.resolve("erasures");
         Path copy = directory.resolve("copy");

@@ -133,7 +133,7 @@ class LocalCommandTest {
     }
 
     @Test
-    void ceilingOfEarlyFlushesIsOffByDefaultAndNeedsAnInterval() {
+    void capOfEarlyFlushesIsOffByDefaultAndNeedsAnInterval() {
         assertThat(parse("--table", "t", "--bucket", "b").maxEarlyFlushes()).isEmpty();
         assertThat(parse("--table", "t", "--bucket", "b", "--max-early-flushes", "0")
                         .maxEarlyFlushes())

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class RepairTextTest {
     @Test
-    void lostTombstoneOfAnOrderIsReportedAsAFailedErasure() {
+    void lostTombstoneOfAnErasureRequestIsReportedAsAFailedErasure() {
         SweepEnvironment log = new SweepEnvironment(1);
         Topic topic = log.create("orders", 1);
         log.append(topic, 0, 1);

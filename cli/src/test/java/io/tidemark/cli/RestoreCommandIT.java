@@ -336,7 +336,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescueBringsBackOnlyTheObjectsOfTheLogAndSaysThatErasuresTakeLonger() {
+    void topicRestoreBringsBackOnlyTheObjectsOfTheLogAndSaysThatErasuresTakeLonger() {
         AwsTestEndpoint.enableVersioning(live);
         writeToBothPartitions();
         maintain(1);
@@ -346,11 +346,11 @@ class RestoreCommandIT {
         stores.objects().putIfAbsent("tables/pay-1/data/x.parquet", Bytes.utf8("x"));
         stores.objects().delete(objects().stream().map(StoredObject::key).toList());
 
-        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
 
         assertThat(stores.objects().list("tables/", "", 1)).isEmpty();
         assertThat(objects()).containsAll(ofLog);
-        assertThat(rescued.out()).contains("1,500 records", "bucket_noncurrent_days starts over");
+        assertThat(restoredTopic.out()).contains("1,500 records", "bucket_noncurrent_days starts over");
     }
 
     @Test
@@ -384,9 +384,9 @@ class RestoreCommandIT {
                                 .set(AttributePath.of("v"), ItemValue.of(99))
                                 .build());
         CommandResult withoutTopic = restore(AT_TIME);
-        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("orders.jsonl"));
 
-        assertThat(List.of(withoutHeads, withoutTopic, rescued))
+        assertThat(List.of(withoutHeads, withoutTopic, restoredTopic))
                 .allSatisfy(
                         result -> assertThat(result.status()).as(result.err()).isZero());
         assertThat(withoutHeads.out())
@@ -398,7 +398,7 @@ class RestoreCommandIT {
         assertThat(withoutTopic.out())
                 .contains("unknown   the topics in the table " + live.table(), "layout version 99", "adopt-bucket")
                 .doesNotContain("was deleted since");
-        assertThat(rescued.out()).contains("--partitions 2 orders-rescued", "--resume-maintenance");
+        assertThat(restoredTopic.out()).contains("--partitions 2 orders-rescued", "--resume-maintenance");
     }
 
     @Test
@@ -476,7 +476,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void serverOnTheOldTableAcknowledgesNothingAfterTheSwitchAndGoingBackRevivesIt() throws Exception {
+    void serverOnTheOldTableAcknowledgesNothingAfterTheCutoverAndGoingBackRevivesIt() throws Exception {
         writeToBothPartitions();
         String restored = copyTable("restored", TIME);
         try (LocalServer forgotten = serverOn(live.table())) {
@@ -555,7 +555,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void switchKeepsTheUsersOfTheOldTable() {
+    void cutoverKeepsTheUsersOfTheOldTable() {
         writeToBothPartitions();
         AccessStore users = new AccessStore(stores.items());
         Stream.of("ann", "bob")
@@ -577,7 +577,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void scriptNeedsConsentToRetireATableWhoseBucketIsUnknown() {
+    void scriptNeedsConfirmationToRetireATableWhoseBucketIsUnknown() {
         writeToBothPartitions();
         // Release 0.11.0 writes the item like this.
         stores.items()
@@ -728,7 +728,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void afterASwitchItComparesWithTheTableThatIsInUse() {
+    void afterACutoverItComparesWithTheTableThatIsInUse() {
         writeToBothPartitions();
         env.create("quiet", 1, Map.of());
         Topic lat = env.create("lat", 1, Map.of());
@@ -744,7 +744,7 @@ class RestoreCommandIT {
         String time = "--time=" + TIME.plusSeconds(60);
 
         CommandResult again = restore(time);
-        CommandResult rescued = restore(time, "--topic=newer", "--output=" + folder.resolve("newer.jsonl"));
+        CommandResult restoredTopic = restore(time, "--topic=newer", "--output=" + folder.resolve("newer.jsonl"));
 
         assertThat(again.out())
                 .contains(
@@ -754,11 +754,11 @@ class RestoreCommandIT {
                         "returns   newer: is not in that table")
                 .doesNotContain("quiet");
         assertThat(again.err()).contains("more than the list above shows");
-        assertThat(rescued.out()).contains("--partitions 1 newer ").doesNotContain("newer-rescued");
+        assertThat(restoredTopic.out()).contains("--partitions 1 newer ").doesNotContain("newer-rescued");
     }
 
     @Test
-    void rescueOfNoRecordFailsAndLeavesNoFile() {
+    void topicRestoreOfNoRecordFailsAndLeavesNoFile() {
         writeToBothPartitions();
         env.create("empty", 1, Map.of());
         copyTable("rescue", TIME);
@@ -777,7 +777,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescueTellsATopicThatStillExistsFromOneThatWasCreatedAgain() {
+    void topicRestoreTellsATopicThatStillExistsFromOneThatWasCreatedAgain() {
         writeToBothPartitions();
         copyTable("rescue", TIME);
         CommandResult same = restore(AT_TIME, "--topic=orders", "--output=" + folder.resolve("a"));
@@ -794,7 +794,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescueLeavesOutRecordsThatLoadCannotWriteAndItsPrintedServerHasThem() throws StartupException {
+    void topicRestoreLeavesOutRecordsThatLoadCannotWriteAndItsPrintedServerHasThem() throws StartupException {
         maintain(1);
         Topic large = env.create("large", 1, Map.of("max.message.bytes", "20000000"));
         for (int size : List.of(1, 5_000_000, 4_399_000, 8_000_000, 2)) {
@@ -807,18 +807,18 @@ class RestoreCommandIT {
         String restored = copyTable("rescue", TIME);
         env.process().topics().delete(large.name());
 
-        CommandResult rescued = restore(AT_TIME, "--topic=large", "--output=" + folder.resolve("large.jsonl"));
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=large", "--output=" + folder.resolve("large.jsonl"));
 
-        assertThat(rescued.out())
+        assertThat(restoredTopic.out())
                 .contains(
                         "3 records of the topic",
                         "partition 0, offset 1\n",
                         "partition 0, offset 3\n",
                         "--table " + restored)
                 .doesNotContain("--give-up");
-        assertThat(rescued.err()).contains("is missing 2 records");
-        assertThat(rescued.status()).isOne();
-        assertPrintedCommandsLoad(rescued, "large", 3);
+        assertThat(restoredTopic.err()).contains("is missing 2 records");
+        assertThat(restoredTopic.status()).isOne();
+        assertPrintedCommandsLoad(restoredTopic, "large", 3);
         try (LocalServer server = serverOn(restored);
                 KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
                         Map.of("bootstrap.servers", server.kafkaAddress()),
@@ -833,16 +833,16 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescuedNameOfTheLongestTopicIsValid() throws StartupException {
+    void restoredNameOfTheLongestTopicIsValid() throws StartupException {
         maintain(1);
         String name = "n".repeat(249);
         write(env.create(name, 1, Map.of("retention.ms", "-1")), 0);
         env.create("n".repeat(241) + "-rescued", 1, Map.of());
         copyTable("rescue", TIME);
 
-        CommandResult rescued = restore(AT_TIME, "--topic=" + name, "--output=" + folder.resolve("n.jsonl"));
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=" + name, "--output=" + folder.resolve("n.jsonl"));
 
-        assertPrintedCommandsLoad(rescued, "n".repeat(239) + "-rescued-2", 500);
+        assertPrintedCommandsLoad(restoredTopic, "n".repeat(239) + "-rescued-2", 500);
     }
 
     @Test
@@ -887,11 +887,11 @@ class RestoreCommandIT {
         copyTable("rescue", TIME);
         env.process().topics().delete(odd.name());
 
-        CommandResult rescued = restore(AT_TIME, "--topic=odd", "--output=" + folder.resolve("odd.jsonl"));
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=odd", "--output=" + folder.resolve("odd.jsonl"));
 
-        assertPrintedCommandsLoad(rescued, "odd", 1);
+        assertPrintedCommandsLoad(restoredTopic, "odd", 1);
         // A record can be older than a lower limit, so the load must not depend on the limit of the topic.
-        assertThat(rescued.out())
+        assertThat(restoredTopic.out())
                 .containsSubsequence(
                         "max.message.bytes=2147483647",
                         "topics configure --yes",
@@ -931,7 +931,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescueSavesWhatAnOpenTransactionWouldHideAndChangesNothingLive() throws IOException, StartupException {
+    void topicRestoreSavesWhatAnOpenTransactionWouldHideAndChangesNothingLive() throws IOException, StartupException {
         writeToBothPartitions();
         TestProcess process = env.process();
         writeInTransaction(process, "open");
@@ -944,11 +944,11 @@ class RestoreCommandIT {
         Path all = folder.resolve("all.jsonl");
         Path ofKey = folder.resolve("key.jsonl");
 
-        CommandResult rescued = restore(AT_TIME, "--topic=orders", "--output=" + all);
-        CommandResult rescuedKey = restore(AT_TIME, "--topic=orders", "--key", "-ann", "--output=" + ofKey);
+        CommandResult restoredTopic = restore(AT_TIME, "--topic=orders", "--output=" + all);
+        CommandResult restoredTopicKey = restore(AT_TIME, "--topic=orders", "--key", "-ann", "--output=" + ofKey);
 
-        assertThat(rescued.err()).isEmpty();
-        assertThat(rescued.out())
+        assertThat(restoredTopic.err()).isEmpty();
+        assertThat(restoredTopic.out())
                 .contains(
                         "1,001 records",
                         "erased since",
@@ -960,12 +960,12 @@ class RestoreCommandIT {
         assertThat(folder.toFile().list()).hasSize(2);
         assertThat(liveItemsWithoutPause()).isEqualTo(items);
         assertThat(objects()).isEqualTo(objects);
-        assertThat(rescuedKey.out()).doesNotContain("Erase them again");
-        assertPrintedCommandsLoad(rescued, "orders", 501);
+        assertThat(restoredTopicKey.out()).doesNotContain("Erase them again");
+        assertPrintedCommandsLoad(restoredTopic, "orders", 501);
     }
 
     @Test
-    void rescueSavesATransactionWhoseCommitWasDecidedButHadNoMarker() throws IOException {
+    void topicRestoreSavesATransactionWhoseCommitWasDecidedButHadNoMarker() throws IOException {
         maintain(1);
         ProducerEpoch producer = writeInTransaction(env.process(), "decided");
         env.process(new FaultInjector().fail(StoreCall::isHeadUpdate))
@@ -998,7 +998,7 @@ class RestoreCommandIT {
         return BatchWriter.write(List.of(record), CompressionCodec.UNCOMPRESSED, transaction, transaction.isPresent());
     }
 
-    private static void assertPrintedCommandsLoad(CommandResult rescued, String topic, int inFirstPartition)
+    private static void assertPrintedCommandsLoad(CommandResult restoredTopic, String topic, int inFirstPartition)
             throws StartupException {
         try (LocalServer server = LocalServer.start(ServerOptions.DEFAULT
                 .withLocation(new StorageBackend.Memory())
@@ -1006,7 +1006,7 @@ class RestoreCommandIT {
                 .withKafkaPort(0))) {
             String url = "--url=" + server.url();
             for (String command : List.of("topics create", "load", "topics configure")) {
-                CommandResult result = runPrinted(rescued, "tidemark " + command, url);
+                CommandResult result = runPrinted(restoredTopic, "tidemark " + command, url);
                 assertThat(result.status()).as(result.err()).isZero();
             }
             assertThat(CommandResult.of("read", topic, "--partition=0", url).out())
@@ -1015,7 +1015,7 @@ class RestoreCommandIT {
     }
 
     @Test
-    void rescueThatCannotEndLeavesNoFileWithTheName() throws IOException {
+    void topicRestoreThatCannotEndLeavesNoFileWithTheName() throws IOException {
         writeToBothPartitions();
         String restored = copyTable("rescue", TIME);
         maintain(3);

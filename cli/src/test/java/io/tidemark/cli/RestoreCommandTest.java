@@ -62,7 +62,7 @@ final class RestoreCommandTest {
         Path path = folder.resolve("p.jsonl");
         Files.writeString(folder.resolve("p.jsonl.incomplete"), "a long line of a killed run\n");
 
-        try (RescueFile file = RescueFile.create(path)) {
+        try (TopicRestoreFile file = TopicRestoreFile.create(path)) {
             file.write("a\nb\n".getBytes(StandardCharsets.UTF_8));
             assertThat(path).doesNotExist();
             file.complete();
@@ -76,13 +76,13 @@ final class RestoreCommandTest {
     @Test
     void fileThatExistsOrAppearsMeanwhileIsNotReplaced() throws IOException {
         Path path = folder.resolve("p.jsonl");
-        try (RescueFile file = RescueFile.create(path)) {
+        try (TopicRestoreFile file = TopicRestoreFile.create(path)) {
             file.write('\n');
             Files.writeString(path, "mine");
             assertThatThrownBy(file::complete).isInstanceOf(FileAlreadyExistsException.class);
         }
 
-        assertThatThrownBy(() -> RescueFile.create(path)).hasMessageContaining("will not be overwritten");
+        assertThatThrownBy(() -> TopicRestoreFile.create(path)).hasMessageContaining("will not be overwritten");
 
         assertThat(path).hasContent("mine");
         assertThat(folder.resolve("p.jsonl.incomplete")).hasSize(1);

@@ -24,20 +24,20 @@ final class QuotaReadWidth implements ReadWidth {
     private static final int SHARE = 10;
 
     private final AwsSettings aws;
-    private final int ceiling;
+    private final int cap;
     private final Clock clock;
     private int unreserved;
     private Instant validUntil = Instant.MIN;
 
-    QuotaReadWidth(AwsSettings aws, int ceiling, Clock clock) {
+    QuotaReadWidth(AwsSettings aws, int cap, Clock clock) {
         this.aws = aws;
-        this.ceiling = ceiling;
+        this.cap = cap;
         this.clock = clock;
     }
 
     @Override
     public synchronized int known() {
-        return Math.min(ceiling, Math.max(OF_A_NEW_ACCOUNT, unreserved / SHARE));
+        return Math.min(cap, Math.max(OF_A_NEW_ACCOUNT, unreserved / SHARE));
     }
 
     @Override

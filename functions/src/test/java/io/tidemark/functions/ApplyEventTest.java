@@ -133,12 +133,12 @@ final class ApplyEventTest {
             'configs':{'tidemark.table.max.hold.ms':0}   | lower_retention
             'configs':{'cleanup.policy':'delete,compact'} | other_cleanup_policy
             """)
-    void riskyChangeNeedsItsConsent(String fields, String consent) {
+    void riskyChangeNeedsItsConfirmation(String fields, String confirmation) {
         apply("'orders':{'configs':{'tidemark.table.enable':true,'retention.bytes':9}}");
         http("POST", "orders/records", "{'value':{'type':'STRING','data':'x'}}");
 
-        assertThatThrownBy(() -> apply("'orders':{" + fields + "}")).hasMessageContaining(consent);
-        assertThat(apply("'orders':{'allow':['" + consent + "']," + fields + "}"))
+        assertThatThrownBy(() -> apply("'orders':{" + fields + "}")).hasMessageContaining(confirmation);
+        assertThat(apply("'orders':{'allow':['" + confirmation + "']," + fields + "}"))
                 .hasSize(1);
         assertThat(apply("'orders':{" + fields + "}")).isEmpty();
     }
@@ -153,7 +153,7 @@ final class ApplyEventTest {
     }
 
     @Test
-    void consentIsJudgedAgainWithTheChange() {
+    void confirmationIsJudgedAgainWithTheChange() {
         apply("'orders':{'configs':{'retention.ms':5}}");
         ApplyPlan plan = plan("'orders':{'configs':{'retention.ms':7}}", "", 0);
         http("PUT", "orders/configs/retention.ms", "{'value':'9'}");
@@ -217,13 +217,13 @@ final class ApplyEventTest {
     @Test
     void settingsOfAnExistingQueueChangeItsGroup() {
         int waitMs = 0;
-        for (boolean hasLetters : List.of(false, true, false, true)) {
+        for (boolean hasDeadLetters : List.of(false, true, false, true)) {
             String topics =
                     "'t':{'queues':{'q':{@}}},'dlq.q':{'queues':{'q':{@,'dead_letters':%s,'retry_backoff_ms':%d}}}"
-                            .formatted(hasLetters, waitMs);
+                            .formatted(hasDeadLetters, waitMs);
             apply(topics);
 
-            assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isEqualTo(hasLetters);
+            assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isEqualTo(hasDeadLetters);
             assertThat(get("t/queues/q").path("retry_backoff_ms").asInt()).isEqualTo(waitMs);
             assertThat(apply(topics)).isEmpty();
             waitMs += 500;
@@ -447,7 +447,7 @@ final class ApplyEventTest {
     }
 
     @Test
-    void declaredDeadLetterTopicsKeepTheirLetters() {
+    void declaredDeadLetterTopicsKeepTheirDeadLetters() {
         apply(ORDERS + ",'dlq.q':{'queues':{'q':{'start':'earliest'}}},'orders.s.dead':{}");
 
         assertThat(Stream.of("dlq.q", "orders.s.dead")
@@ -556,9 +556,9 @@ final class ApplyEventTest {
     private JsonNode send(String method, String path, String body) {
         LambdaApiHost host = new LambdaApiHost();
         host.start(service(log.process()));
-        var answer =
+        var response =
                 host.send(method, "/v3/clusters/test" + path, Map.of("content-type", "application/json"), json(body));
-        return answer.status() == 204 ? StrictJsonMapper.object() : answer.json();
+        return response.status() == 204 ? StrictJsonMapper.object() : response.json();
     }
 
     private HandlerDependencies service(TestProcess process) {

@@ -79,7 +79,7 @@ final class ChangeLogOnLambdaTest {
         event.getRequestContext().setAuthorizer(authorizer);
         event.getRequestContext().getHttp().setSourceIp("192.0.2.7");
         try (CapturedLogMessages log = new CapturedLogMessages()) {
-            host.answer(HttpLambdaFunction.ADMIN, event, Duration.ofSeconds(25));
+            host.response(HttpLambdaFunction.ADMIN, event, Duration.ofSeconds(25));
             return log.lines(Level.INFO).stream()
                     .filter(line -> line.contains(" user="))
                     .toList();

@@ -11,7 +11,7 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.api.suite.ApiHost;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -52,13 +52,13 @@ public final class LambdaApiHost implements ApiHost {
     }
 
     @Override
-    public HttpAnswer send(String method, String target, Map<String, String> headers, String body) {
-        return answer(event(method, target, headers, body, false));
+    public ApiResponse send(String method, String target, Map<String, String> headers, String body) {
+        return response(event(method, target, headers, body, false));
     }
 
     @Override
-    public HttpAnswer send(String method, String target, Map<String, String> headers, byte[] body) {
-        return answer(event(method, target, headers, Base64.getEncoder().encodeToString(body), true));
+    public ApiResponse send(String method, String target, Map<String, String> headers, byte[] body) {
+        return response(event(method, target, headers, Base64.getEncoder().encodeToString(body), true));
     }
 
     static APIGatewayV2HTTPEvent event(
@@ -80,22 +80,22 @@ public final class LambdaApiHost implements ApiHost {
         return event;
     }
 
-    private HttpAnswer answer(APIGatewayV2HTTPEvent event) {
+    private ApiResponse response(APIGatewayV2HTTPEvent event) {
         String method = event.getRequestContext().getHttp().getMethod();
         HttpLambdaFunction function =
                 RouteMatch.of(RouteTable.ON_LAMBDA, method, event.getRawPath()) instanceof RouteMatch.Found found
                         ? found.route().function().orElseThrow()
                         : HttpLambdaFunction.ADMIN;
-        return answer(function, event, Duration.ofSeconds(25));
+        return response(function, event, Duration.ofSeconds(25));
     }
 
-    HttpAnswer answer(HttpLambdaFunction function, APIGatewayV2HTTPEvent event, Duration timeLeft) {
+    ApiResponse response(HttpLambdaFunction function, APIGatewayV2HTTPEvent event, Duration timeLeft) {
         JsonNode response = invoke(handler(function), event, timeLeft);
         String body = response.path("body").textValue();
         assertThat(body).as("body of status %s", response.path("statusCode")).isNotNull();
         Map<String, String> headers = new TreeMap<>();
         response.path("headers").forEachEntry((name, value) -> headers.put(name, value.textValue()));
-        return new HttpAnswer(
+        return new ApiResponse(
                 response.path("statusCode").intValue(),
                 headers,
                 response.path("isBase64Encoded").booleanValue()

@@ -18,7 +18,7 @@ import io.tidemark.api.invocation.InvocationObserver;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Clock;
 import java.time.Duration;
@@ -95,7 +95,7 @@ class LambdaEventTest {
 
     @Test
     void bodyWithInvalidBase64OrAnUnpairedSurrogateReturns400() {
-        assertThat(host.answer(HttpLambdaFunction.ADMIN, LambdaApiHost.event("POST", TOPICS, JSON, "?", true), TIME)
+        assertThat(host.response(HttpLambdaFunction.ADMIN, LambdaApiHost.event("POST", TOPICS, JSON, "?", true), TIME)
                         .status())
                 .isEqualTo(400);
         assertThat(host.send("POST", TOPICS, JSON, "\"\ud800\"").status()).isEqualTo(400);
@@ -103,13 +103,13 @@ class LambdaEventTest {
 
     @Test
     void lambdaEventWithoutHttpMethodIsRejected() {
-        HttpAnswer answer = host.answer(
+        ApiResponse response = host.response(
                 HttpLambdaFunction.FETCH,
                 APIGatewayV2HTTPEvent.builder().withVersion("1.0").build(),
                 TIME);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains("payload format 2.0");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains("payload format 2.0");
     }
 
     @ParameterizedTest
@@ -176,24 +176,24 @@ class LambdaEventTest {
 
     @Test
     void adminRequestSentToTheFetchFunctionReturns404() {
-        HttpAnswer answer = host.answer(
+        ApiResponse response = host.response(
                 HttpLambdaFunction.FETCH, LambdaApiHost.event("GET", "/v3/clusters", Map.of(), "", false), TIME);
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.text()).contains("The function fetch does not serve this path. Call the function admin.");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.text()).contains("The function fetch does not serve this path. Call the function admin.");
     }
 
     @Test
     void requestIsRejectedIfLambdaHasTooLittleTimeLeft() {
         APIGatewayV2HTTPEvent create = LambdaApiHost.event("POST", TOPICS, JSON, "{\"topic_name\":\"t\"}", false);
 
-        HttpAnswer late = host.answer(HttpLambdaFunction.ADMIN, create, Duration.ofMillis(5_999));
+        ApiResponse late = host.response(HttpLambdaFunction.ADMIN, create, Duration.ofMillis(5_999));
 
         assertThat(late.status()).isEqualTo(503);
         assertThat(late.headers()).containsEntry("retry-after", "1");
         assertThat(late.json().path("kafka_error").textValue()).isEqualTo("REQUEST_TIMED_OUT");
         assertThat(host.send("GET", TOPICS + "/t", Map.of(), "").status()).isEqualTo(404);
-        assertThat(host.answer(HttpLambdaFunction.ADMIN, create, Duration.ofSeconds(6))
+        assertThat(host.response(HttpLambdaFunction.ADMIN, create, Duration.ofSeconds(6))
                         .status())
                 .isEqualTo(201);
     }
@@ -222,9 +222,9 @@ class LambdaEventTest {
                     LambdaApiHost.event("GET", CLUSTER + "/transactions/" + target, headers, "", false);
             event.setRouteKey("$default");
 
-            HttpAnswer answer = host.answer(HttpLambdaFunction.TRANSACTIONS, event, TIME);
+            ApiResponse response = host.response(HttpLambdaFunction.TRANSACTIONS, event, TIME);
 
-            assertThat(answer.json().path("transactional_id").textValue())
+            assertThat(response.json().path("transactional_id").textValue())
                     .as(target)
                     .isEqualTo(id);
         }
@@ -258,10 +258,10 @@ class LambdaEventTest {
     }
 
     /** Sends a request as API Gateway passes it on: the event names the route, and its path is already decoded. */
-    private HttpAnswer routed(String method, String lastSegment, String body) {
+    private ApiResponse routed(String method, String lastSegment, String body) {
         APIGatewayV2HTTPEvent event =
                 LambdaApiHost.event(method, CLUSTER + "/transactions/" + lastSegment, JSON, body, false);
         event.setRouteKey(method + " /v3/clusters/{cluster_id}/transactions/{transactional_id}");
-        return host.answer(HttpLambdaFunction.TRANSACTIONS, event, TIME);
+        return host.response(HttpLambdaFunction.TRANSACTIONS, event, TIME);
     }
 }

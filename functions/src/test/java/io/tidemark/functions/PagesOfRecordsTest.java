@@ -21,7 +21,7 @@ import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.BinaryRangePages;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker;
@@ -96,8 +96,8 @@ class PagesOfRecordsTest {
         log.requireAll(log.receivedFromQueue("string"));
     }
 
-    private static JsonNode json(HttpAnswer answer) {
-        return StrictJsonMapper.read(answer.text());
+    private static JsonNode json(ApiResponse response) {
+        return StrictJsonMapper.read(response.text());
     }
 
     /** A topic with one partition. Each method reads all of it, and requires that each page has a record. */
@@ -170,7 +170,7 @@ class PagesOfRecordsTest {
         List<StoredRecord> fetchAsBatches() {
             List<StoredRecord> read = new ArrayList<>();
             for (long next = 0; next < written.size(); ) {
-                HttpAnswer page = get(fetch(next), OCTETS);
+                ApiResponse page = get(fetch(next), OCTETS);
                 List<StoredRecord> records = new ArrayList<>();
                 MemoryRecords.readableRecords(page.body().asByteBuffer())
                         .batches()
@@ -203,12 +203,12 @@ class PagesOfRecordsTest {
             List<StoredRecord> read = new ArrayList<>();
             String token = "";
             do {
-                HttpAnswer answer = ok(host.send(
+                ApiResponse response = ok(host.send(
                         "POST",
                         TOPIC + "/records:read",
                         Map.of("content-type", JSON, "accept", OCTETS),
                         StrictJsonMapper.text(Map.of("page_token", token))));
-                BinaryRangePage page = BinaryRangePages.decode(answer.body()).orElseThrow();
+                BinaryRangePage page = BinaryRangePages.decode(response.body()).orElseThrow();
                 add(read, page.records().stream().map(RangeRecord::record).toList());
                 token = StrictJsonMapper.read(page.progress().utf8())
                         .path("next_page_token")
@@ -265,7 +265,7 @@ class PagesOfRecordsTest {
             SubscriberInvoker subscriber = (function, records) -> {
                 sizes.add(LambdaKafkaEventCodec.event("c".repeat(64), records).size());
                 records.forEach(record -> offsets.add(record.sourceOffset()));
-                return new SubscriberInvoker.Answer.Handled();
+                return new SubscriberInvoker.Response.Handled();
             };
             service.services()
                     .consumers()
@@ -279,7 +279,7 @@ class PagesOfRecordsTest {
             return offsets;
         }
 
-        HttpAnswer get(String target, String accept) {
+        ApiResponse get(String target, String accept) {
             return ok(host.send("GET", target, Map.of("accept", accept), ""));
         }
 
@@ -287,9 +287,9 @@ class PagesOfRecordsTest {
             return TOPIC + "/partitions/0/records?max_bytes=100000000&offset=" + offset;
         }
 
-        private static HttpAnswer ok(HttpAnswer answer) {
-            assertThat(answer.status()).as(answer::text).isLessThan(300);
-            return answer;
+        private static ApiResponse ok(ApiResponse response) {
+            assertThat(response.status()).as(response::text).isLessThan(300);
+            return response;
         }
 
         private <T> void add(List<T> read, List<T> page) {

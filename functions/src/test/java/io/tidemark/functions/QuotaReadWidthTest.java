@@ -69,10 +69,10 @@ final class QuotaReadWidthTest {
 
     @ParameterizedTest
     @CsvSource({"10, 250, 4", "59, 250, 5", "1000, 250, 100", "30000, 250, 250", "1000, 20, 20", "1000, 2, 2"})
-    void widthIsATenthOfTheUnreservedConcurrencyWithinItsBounds(int unreserved, int ceiling, int expected) {
+    void widthIsATenthOfTheUnreservedConcurrencyWithinItsBounds(int unreserved, int cap, int expected) {
         answer = unreserved(unreserved);
 
-        assertThat(width(ceiling).refreshed()).isEqualTo(expected);
+        assertThat(width(cap).refreshed()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -157,9 +157,9 @@ final class QuotaReadWidthTest {
                 .asText());
     }
 
-    private QuotaReadWidth width(int ceiling) {
+    private QuotaReadWidth width(int cap) {
         URI endpoint = URI.create("http://127.0.0.1:" + lambda.getAddress().getPort());
-        return new QuotaReadWidth(AwsSettings.of("table", "bucket").withEndpoint(endpoint), ceiling, clock);
+        return new QuotaReadWidth(AwsSettings.of("table", "bucket").withEndpoint(endpoint), cap, clock);
     }
 
     private static String unreserved(int functions) {

@@ -4,7 +4,7 @@ import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -84,7 +84,7 @@ final class RandomHttpRequests {
     /** A random request. Its body is {@code bytes} if present, and otherwise {@code text}. */
     record GeneratedRequest(
             String method, String target, Map<String, String> headers, String text, Optional<Bytes> bytes) {
-        HttpAnswer to(InMemoryApiClient api) {
+        ApiResponse to(InMemoryApiClient api) {
             return bytes.map(body -> api.sendBinary(method, target, headers, body.toByteArray()))
                     .orElseGet(() -> api.send(method, target, headers, text));
         }

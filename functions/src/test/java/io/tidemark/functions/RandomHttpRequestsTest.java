@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.store.SeededTestRunner;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +37,9 @@ class RandomHttpRequestsTest {
             RandomHttpRequests.GeneratedRequest sent = requests.next();
             String described = "seed %d, request %d: %s".formatted(seed, i, sent);
             try {
-                HttpAnswer answer = sent.to(api);
-                statuses.merge(answer.status(), 1, Integer::sum);
-                assertThat(answer.status()).as(described + "\n" + answer).isLessThan(500);
+                ApiResponse response = sent.to(api);
+                statuses.merge(response.status(), 1, Integer::sum);
+                assertThat(response.status()).as(described + "\n" + response).isLessThan(500);
             } catch (RuntimeException e) {
                 throw new AssertionError(described, e);
             }

@@ -10,8 +10,8 @@ import io.tidemark.api.TestDependencies;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.search.EventFilter;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
 import io.tidemark.ops.migration.ReleasedSample;
 import io.tidemark.schemas.registry.SchemaRegistry;
@@ -46,7 +46,7 @@ class ReleasedQueueTest {
     private static final String PRINTERS = "/topics/labels/queues/printers";
     private static final String QUEUE = "/topics/jobs/queues/packers";
     private static final String SUBSCRIPTION = "/topics/sales/subscriptions/paid";
-    private static final String LETTERS = "/topics/dlq.packers/partitions/0/records?offset=earliest";
+    private static final String DEAD_LETTERS = "/topics/dlq.packers/partitions/0/records?offset=earliest";
 
     private final Path directory;
     private final LambdaApiHost host = new LambdaApiHost();
@@ -77,7 +77,7 @@ class ReleasedQueueTest {
                         10,
                         (function, records) -> {
                             records.forEach(record -> delivered.add(record.sourceOffset()));
-                            return new Answer.Handled();
+                            return new Response.Handled();
                         },
                         partition -> {},
                         queue -> {}));
@@ -94,7 +94,7 @@ class ReleasedQueueTest {
     void answersHaveEachValueThatTheReleaseGave(String release) throws IOException {
         open(release);
         assertHas(send("GET", QUEUE, ""), released("queue"));
-        assertHas(send("GET", LETTERS, ""), released("letters"));
+        assertHas(send("GET", DEAD_LETTERS, ""), released("letters"));
         assertHas(send("GET", SUBSCRIPTION, ""), released("subscription"));
         assertThat(send("GET", "/groups/packers/configs", "").path("data"))
                 .containsAll(released("configs").path("data"));
@@ -121,7 +121,7 @@ class ReleasedQueueTest {
         open(release);
         assertThat(acknowledge(released("received").at("/data/0"), "REJECT")).isEqualTo("APPLIED");
 
-        assertThat(send("GET", LETTERS, "").findValuesAsText("job")).containsExactly("1", "6");
+        assertThat(send("GET", DEAD_LETTERS, "").findValuesAsText("job")).containsExactly("1", "6");
         assertThat(send("GET", QUEUE, "").required("held").asLong()).isEqualTo(3);
     }
 
@@ -191,10 +191,10 @@ class ReleasedQueueTest {
     void grownTopicRefusesAConditionWithoutAPartition() throws IOException {
         open("0.7.0");
 
-        HttpAnswer answer = claimSeat("ann-2");
+        ApiResponse response = claimSeat("ann-2");
 
-        assertThat(answer.status()).as(answer.text()).isEqualTo(400);
-        assertThat(answer.text()).contains("Partitions were added");
+        assertThat(response.status()).as(response.text()).isEqualTo(400);
+        assertThat(response.text()).contains("Partitions were added");
     }
 
     @Test
@@ -204,7 +204,7 @@ class ReleasedQueueTest {
         assertHas(claimSeat("ann-1").json(), released("claimed"));
     }
 
-    private HttpAnswer claimSeat(String idempotencyKey) {
+    private ApiResponse claimSeat(String idempotencyKey) {
         Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", idempotencyKey);
         return host.send("POST", "/v3/clusters/local/topics/seats/records:batch", headers, """
             {"entries":[{"id":"a","key":{"type":"STRING","data":"a"},"value":{"type":"STRING","data":"Ann"}}],
@@ -259,9 +259,9 @@ class ReleasedQueueTest {
     }
 
     private JsonNode send(String method, String path, String body) {
-        HttpAnswer answer =
+        ApiResponse response =
                 host.send(method, "/v3/clusters/local" + path, Map.of("content-type", "application/json"), body);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json();
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json();
     }
 }

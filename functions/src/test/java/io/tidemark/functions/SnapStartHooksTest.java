@@ -114,7 +114,7 @@ class SnapStartHooksTest {
     @Exhaustive
     void warmupOfEachFunctionThatMayReadSegmentsReadsACompressedOne(String handler) {
         SubscriberInvocationConfig delivery = new SubscriberInvocationConfig(
-                _ -> Optional.empty(), 10, (_, _) -> new SubscriberInvoker.Answer.Handled(), _ -> {}, _ -> {});
+                _ -> Optional.empty(), 10, (_, _) -> new SubscriberInvoker.Response.Handled(), _ -> {}, _ -> {});
         FaultInjector seen = new FaultInjector().local();
         AtomicBoolean isPrepared = new AtomicBoolean();
         List<String> read = new CopyOnWriteArrayList<>();

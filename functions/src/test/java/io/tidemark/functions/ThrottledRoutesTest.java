@@ -8,7 +8,7 @@ import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -216,7 +216,7 @@ final class ThrottledRoutesTest {
             }
         }
 
-        private HttpAnswer send(InMemoryApiClient api, String line) {
+        private ApiResponse send(InMemoryApiClient api, String line) {
             String filled = line;
             for (Map.Entry<String, String> word : words.entrySet()) {
                 filled = filled.replace(word.getKey(), word.getValue());
@@ -230,22 +230,22 @@ final class ThrottledRoutesTest {
                     isBatch ? BATCH.toByteArray() : parts[2].strip().getBytes(StandardCharsets.UTF_8));
         }
 
-        private void note(HttpAnswer answer) {
-            String text = answer.text();
-            answers.add(answer.status() + " " + RANDOM.matcher(text).replaceAll(""));
-            if (text.contains("\"producer_epoch\"") && answer.json().has("producer_epoch")) {
+        private void note(ApiResponse response) {
+            String text = response.text();
+            answers.add(response.status() + " " + RANDOM.matcher(text).replaceAll(""));
+            if (text.contains("\"producer_epoch\"") && response.json().has("producer_epoch")) {
                 words.put(
                         "$producer",
                         "'producer_id':%s,'producer_epoch':%s"
                                 .formatted(
-                                        answer.json().get("producer_id"),
-                                        answer.json().get("producer_epoch")));
+                                        response.json().get("producer_id"),
+                                        response.json().get("producer_epoch")));
             }
             if (text.contains("\"lock\"")) {
-                words.put("$lock", answer.json().at("/data/0/lock").toString());
+                words.put("$lock", response.json().at("/data/0/lock").toString());
             }
-            if (text.contains("\"guid\"") && answer.json().has("guid")) {
-                words.put("$guid", answer.json().get("guid").asText());
+            if (text.contains("\"guid\"") && response.json().has("guid")) {
+                words.put("$guid", response.json().get("guid").asText());
             }
         }
     }

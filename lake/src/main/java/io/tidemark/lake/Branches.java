@@ -35,7 +35,7 @@ final class Branches {
 
         /**
          * Returns what finds its own column again, also after its type was renamed. A label that is no name can be a
-         * place in the union, which another branch may take.
+         * position in the union, which another branch may take.
          */
         List<String> ids() {
             Optional<Shape.Struct> struct = structOf(shape);
@@ -106,7 +106,7 @@ final class Branches {
         List<Likeness> all = new ArrayList<>();
         structs.forEach((name, struct) -> {
             Map<String, Shape.Field> fields = struct.fields().get();
-            int found = columns.homesOf(fields).size();
+            int found = columns.primaryColumnsOf(fields).size();
             all.add(new Likeness(name, found, fields.size() - found));
         });
         return all.stream()

@@ -80,7 +80,7 @@ final class ColumnTags {
         }
     }
 
-    void addIfRoom(String path, List<String> more) {
+    void addIfFits(String path, List<String> more) {
         more.stream().takeWhile(any -> count < MAX_TAGS).forEach(tag -> add(path, tag));
     }
 

@@ -28,9 +28,9 @@ import org.apache.iceberg.types.Types;
 /**
  * Plans where the values of one shape go, and adds the columns that the table lacks for them.
  *
- * <p>The rule: a value goes to the home of its field if that holds it unchanged. Any other goes to a column of its own
- * type beside the home. No column is ever changed. A plan depends only on the table and the shape, and planning again
- * on the extended table adds nothing.
+ * <p>The rule: a value goes to the primary column of its field if that holds it unchanged. Any other goes to a column
+ * of its own type beside the primary column. No column is ever changed. A plan depends only on the table and the shape,
+ * and planning again on the extended table adds nothing.
  */
 final class DerivedColumns {
     /** Counts also the fields of structs, the element of each list, and the key and value of each map. */
@@ -42,9 +42,9 @@ final class DerivedColumns {
     private static final String WHOLE_VALUE = "value";
 
     /** Unions in lists can multiply the work. Beyond this, only the first branch of each is planned. */
-    private static final int MAX_STEPS = 20_000;
+    private static final int MAX_COST = 20_000;
 
-    private static final int CHARS_PER_STEP = 50;
+    private static final int CHARS_PER_COST_UNIT = 50;
 
     /** The tags that say what a string has: plain text, JSON, or the JSON of a union with the names of its branches. */
     private static final String PLAIN_TEXT = "text";
@@ -55,7 +55,7 @@ final class DerivedColumns {
     /** The tag of an element of a list or map that is a struct with a field for each branch of a union. */
     private static final String UNION_STRUCT = "union-struct";
 
-    private static final String NO_ROOM = ": no column, because the table has too many fields";
+    private static final String TOO_MANY_FIELDS = ": no column, because the table has too many fields";
 
     private final RecordPart part;
     private final ColumnTags tags;
@@ -69,19 +69,19 @@ final class DerivedColumns {
 
     private int fieldsLeft;
     private int lastId;
-    private int steps;
+    private int cost;
     private boolean hasSelector;
 
     /**
-     * @param route is valid only if the layout has not grown
-     * @param steps about the number of parts of the route
-     * @param hasSelector whether the route keeps a schema in memory
+     * @param mapping is valid only if the layout has not grown
+     * @param cost about the number of parts of the mapping
+     * @param hasSelector whether the mapping keeps a schema in memory
      * @param typeName of a key that is a struct, the first of its names that the table has known; else empty
      */
-    record Plan(TableLayout layout, Route route, int steps, boolean hasSelector, String typeName) {}
+    record Plan(TableLayout layout, Mapping mapping, int cost, boolean hasSelector, String typeName) {}
 
     /** @param holdsAll whether no value of the shape needs another column */
-    private record Way(Route route, boolean holdsAll) {}
+    private record ColumnFit(Mapping mapping, boolean holdsAll) {}
 
     private DerivedColumns(TableLayout table, TableColumns declared, RecordPart part, int fieldsLeft) {
         String prefix = part == RecordPart.KEY ? TableSchema.KEY_PREFIX : "";
@@ -121,13 +121,13 @@ final class DerivedColumns {
 
     private Plan plan(Shape shape) {
         int lastOldId = lastId;
-        Route route = shape instanceof Shape.Choice choice
+        Mapping mapping = shape instanceof Shape.Choice choice
                 ? ofUnionAtTop(choice)
                 : Branches.structOf(shape).map(this::ofStructAtTop).orElseGet(() -> ofWholeValue(shape));
         List<String> names = Branches.structOf(shape).map(Branches::tagsOf).orElse(List.of());
         String typeName = part == RecordPart.KEY && !names.isEmpty() ? firstNameOf(names) : "";
         TableLayout planned = new TableLayout(new Schema(row.toType().fields()), tags);
-        return new Plan(TimeColumns.asStrings(planned, lastOldId), route, steps, hasSelector, typeName);
+        return new Plan(TimeColumns.asStrings(planned, lastOldId), mapping, cost, hasSelector, typeName);
     }
 
     /** A later version may drop the alias that leads to the first name. So a renamed type gets that name as a tag. */
@@ -140,24 +140,24 @@ final class DerivedColumns {
                 .findFirst()
                 .orElse(known);
         if (!first.equals(own)) {
-            tags.addIfRoom(rowPath + own, List.of(first));
+            tags.addIfFits(rowPath + own, List.of(first));
         }
         return first.substring(Branches.TYPE.length() + 1);
     }
 
-    private Route ofStructAtTop(Shape.Struct struct) {
-        Route.ByField route = inside(struct, () -> ofFields(row, struct.fields().get(), 1));
-        if (!route.fields().isEmpty()) {
-            tags.addIfRoom(rowPath, Branches.tagsOf(struct));
+    private Mapping ofStructAtTop(Shape.Struct struct) {
+        Mapping.ByField mapping = inside(struct, () -> ofFields(row, struct.fields().get(), 1));
+        if (!mapping.fields().isEmpty()) {
+            tags.addIfFits(rowPath, Branches.tagsOf(struct));
         }
-        return route;
+        return mapping;
     }
 
-    private Route ofWholeValue(Shape shape) {
-        Route.ByField route = ofFields(row, wholeValue(shape), 1);
-        return route.fields()
+    private Mapping ofWholeValue(Shape shape) {
+        Mapping.ByField mapping = ofFields(row, wholeValue(shape), 1);
+        return mapping.fields()
                 .getOrDefault(
-                        WHOLE_VALUE, route.note().<Route>map(Route.Nowhere::new).orElse(Route.each(List.of())));
+                        WHOLE_VALUE, mapping.note().<Mapping>map(Mapping.Nowhere::new).orElse(Mapping.each(List.of())));
     }
 
     private static Map<String, Shape.Field> wholeValue(Shape shape) {
@@ -165,45 +165,45 @@ final class DerivedColumns {
     }
 
     /** Each struct gets a column. The columns that one had before the union, and the union's JSON text, go on too. */
-    private Route ofUnionAtTop(Shape.Choice choice) {
+    private Mapping ofUnionAtTop(Shape.Choice choice) {
         Map<String, Branch> branches = Branches.of(choice);
         Set<String> flat = madeFor(rowPath, row, choice, structsOf(branches));
-        List<Route> routes = new ArrayList<>();
-        for (Column column : row.homesOf(wholeValue(choice)).getOrDefault(WHOLE_VALUE, List.of())) {
+        List<Mapping> mappings = new ArrayList<>();
+        for (Column column : row.primaryColumnsOf(wholeValue(choice)).getOrDefault(WHOLE_VALUE, List.of())) {
             if (textOf(column, choice).equals(UNION_TEXT)) {
-                routes.add(new Route.ToJsonText(column.cell()));
+                mappings.add(new Mapping.ToJsonText(column.cell()));
             }
         }
-        boolean hasText = !routes.isEmpty();
-        routes.add(byBranch("kafka_" + part.name().toLowerCase(Locale.ROOT), choice, branches, (name, branch) -> {
+        boolean hasText = !mappings.isEmpty();
+        mappings.add(byBranch("kafka_" + part.name().toLowerCase(Locale.ROOT), choice, branches, (name, branch) -> {
             Optional<Shape.Struct> struct = Branches.structOf(branch.shape());
             if (struct.isEmpty()) {
-                return hasText ? Route.each(List.of()) : ofWholeValue(branch.shape());
+                return hasText ? Mapping.each(List.of()) : ofWholeValue(branch.shape());
             }
-            Route own = ofBranch(row, branch, 1);
-            return flat.contains(name) ? Route.each(List.of(own, ofStructAtTop(struct.get()))) : own;
+            Mapping own = ofBranch(row, branch, 1);
+            return flat.contains(name) ? Mapping.each(List.of(own, ofStructAtTop(struct.get()))) : own;
         }));
-        return Route.each(routes);
+        return Mapping.each(mappings);
     }
 
-    private Route.ByField ofFields(StructColumns struct, Map<String, Shape.Field> all, int depth) {
+    private Mapping.ByField ofFields(StructColumns struct, Map<String, Shape.Field> all, int depth) {
         Map<String, Shape.Field> fields = new LinkedHashMap<>(all);
         fields.keySet().removeIf(name -> !struct.mayFill(name));
-        Map<String, List<Column>> homes = struct.homesOf(fields);
-        // Count these first, so that one large struct does not take the room of the fields after it.
+        Map<String, List<Column>> primaries = struct.primaryColumnsOf(fields);
+        // Count these first, so that one large struct does not use up the columns for the fields after it.
         Map<String, Column> added = new LinkedHashMap<>();
         Optional<String> note = Optional.empty();
         for (Map.Entry<String, Shape.Field> field : fields.entrySet()) {
-            if (homes.containsKey(field.getKey())) {
+            if (primaries.containsKey(field.getKey())) {
                 continue;
             }
-            if (takeRoom(1)) {
-                added.put(field.getKey(), struct.addHome(++lastId, field.getKey(), field.getValue()));
+            if (reserveFields(1)) {
+                added.put(field.getKey(), struct.addPrimaryColumn(++lastId, field.getKey(), field.getValue()));
             } else if (note.isEmpty()) {
-                note = Optional.of(struct.pathOf(field.getKey()) + NO_ROOM);
+                note = Optional.of(struct.pathOf(field.getKey()) + TOO_MANY_FIELDS);
             }
         }
-        Map<String, Route> routes = new HashMap<>();
+        Map<String, Mapping> mappings = new HashMap<>();
         fields.forEach((name, field) -> {
             // No query expects the numbers behind the times of a key, and a change of their unit must not change it.
             Shape shape =
@@ -212,17 +212,17 @@ final class DerivedColumns {
             if (fresh != null) {
                 fresh.type = newType(fresh.path, firstBranchOf(shape), depth);
             }
-            List<Route> each = new ArrayList<>();
-            for (Column home : fresh == null ? homes.getOrDefault(name, List.of()) : List.of(fresh)) {
-                struct.claim(home, field);
-                each.add(ofField(struct, home, shape, depth));
+            List<Mapping> each = new ArrayList<>();
+            for (Column primary : fresh == null ? primaries.getOrDefault(name, List.of()) : List.of(fresh)) {
+                struct.claim(primary, field);
+                each.add(ofField(struct, primary, shape, depth));
             }
             if (!each.isEmpty()) {
                 count(name);
-                routes.put(name, Route.each(each));
+                mappings.put(name, Mapping.each(each));
             }
         });
-        return new Route.ByField(routes, /* isClosed= */ false, note);
+        return new Mapping.ByField(mappings, /* isClosed= */ false, note);
     }
 
     private static Shape firstBranchOf(Shape shape) {
@@ -231,43 +231,43 @@ final class DerivedColumns {
                 : shape;
     }
 
-    private Route ofField(StructColumns struct, Column home, Shape shape, int depth) {
-        if (!(shape instanceof Shape.Choice choice) || textOf(home, shape).equals(UNION_TEXT)) {
+    private Mapping ofField(StructColumns struct, Column primary, Shape shape, int depth) {
+        if (!(shape instanceof Shape.Choice choice) || textOf(primary, shape).equals(UNION_TEXT)) {
             Branch only = Branch.of(shape);
-            return ofValue(struct, home, !isStructBeside(struct, home, only), only, depth);
+            return ofValue(struct, primary, !isStructBeside(struct, primary, only), only, depth);
         }
         Map<String, Branch> branches = Branches.of(choice);
         Map<String, Branch> candidates = new LinkedHashMap<>(branches);
-        candidates.values().removeIf(branch -> isStructBeside(struct, home, branch));
-        Set<String> atHome = mayGoInto(home, choice, candidates);
+        candidates.values().removeIf(branch -> isStructBeside(struct, primary, branch));
+        Set<String> inPrimary = mayGoInto(primary, choice, candidates);
         return byBranch(
-                home.path,
+                primary.path,
                 choice,
                 branches,
-                (name, branch) -> ofValue(struct, home, atHome.contains(name), branch, depth));
+                (name, branch) -> ofValue(struct, primary, inPrimary.contains(name), branch, depth));
     }
 
-    private static boolean isStructBeside(StructColumns struct, Column home, Branch branch) {
+    private static boolean isStructBeside(StructColumns struct, Column primary, Branch branch) {
         // A new struct must get its fields, even if another program has dropped an earlier one with its name.
         return Branches.structOf(branch.shape()).isPresent()
-                && !home.type.equals(Types.StructType.of())
-                && struct.findBeside(Optional.of(home), branch.ids()).isPresent();
+                && !primary.type.equals(Types.StructType.of())
+                && struct.findBeside(Optional.of(primary), branch.ids()).isPresent();
     }
 
     /** The rule itself. A value with a meaning, such as a number that is a time, also fills a column for that. */
-    private Route ofValue(StructColumns struct, Column home, boolean mayGoHome, Branch branch, int depth) {
-        Optional<Way> first = mayGoHome ? into(home, branch.shape(), depth) : Optional.empty();
-        Route route = first.filter(Way::holdsAll)
-                .map(way -> orAsText(struct, Optional.of(home), home, way, branch, depth))
+    private Mapping ofValue(StructColumns struct, Column primary, boolean mayUsePrimary, Branch branch, int depth) {
+        Optional<ColumnFit> first = mayUsePrimary ? into(primary, branch.shape(), depth) : Optional.empty();
+        Mapping mapping = first.filter(ColumnFit::holdsAll)
+                .map(fit -> orAsText(struct, Optional.of(primary), primary, fit, branch, depth))
                 .orElseGet(() -> {
-                    Route own = ofOwnType(struct, Optional.of(home), branch, depth);
-                    return first.<Route>map(way -> new Route.Either(home.cell(), way.route(), own))
+                    Mapping own = ofOwnType(struct, Optional.of(primary), branch, depth);
+                    return first.<Mapping>map(fit -> new Mapping.Either(primary.cell(), fit.mapping(), own))
                             .orElse(own);
                 });
         return meaningOf(branch.shape(), depth)
                 .map(meaning ->
-                        Route.each(List.of(route, ofOwnType(struct, Optional.of(home), Branch.of(meaning), depth))))
-                .orElse(route);
+                        Mapping.each(List.of(mapping, ofOwnType(struct, Optional.of(primary), Branch.of(meaning), depth))))
+                .orElse(mapping);
     }
 
     private static Optional<Shape> meaningOf(Shape shape, int depth) {
@@ -290,46 +290,46 @@ final class DerivedColumns {
         return change.apply(shape);
     }
 
-    private Route ofBranch(StructColumns struct, Branch branch, int depth) {
+    private Mapping ofBranch(StructColumns struct, Branch branch, int depth) {
         return ofOwnType(struct, Optional.empty(), branch, depth);
     }
 
-    private Route ofOwnType(StructColumns struct, Optional<Column> home, Branch branch, int depth) {
-        Optional<Column> found = struct.findBeside(home, branch.ids());
-        if (found.isEmpty() && !takeRoom(1)) {
-            return new Route.Nowhere(home.map(column -> column.path).orElse(struct.pathOf(branch.label())) + NO_ROOM);
+    private Mapping ofOwnType(StructColumns struct, Optional<Column> primary, Branch branch, int depth) {
+        Optional<Column> found = struct.findBeside(primary, branch.ids());
+        if (found.isEmpty() && !reserveFields(1)) {
+            return new Mapping.Nowhere(primary.map(column -> column.path).orElse(struct.pathOf(branch.label())) + TOO_MANY_FIELDS);
         }
         Column column = found.orElseGet(() -> {
-            Column added = struct.addBeside(++lastId, home, branch.ids(), branch.label());
+            Column added = struct.addBeside(++lastId, primary, branch.ids(), branch.label());
             added.type = newType(added.path, branch.shape(), depth);
             return added;
         });
-        struct.claimBeside(column, home, branch.ids());
+        struct.claimBeside(column, primary, branch.ids());
         return into(column, branch.shape(), depth)
-                .map(way -> orAsText(struct, home, column, way, branch, depth))
+                .map(fit -> orAsText(struct, primary, column, fit, branch, depth))
                 .orElseGet(() -> misfitOf(column));
     }
 
-    /** A decimal that has too many digits for its column goes to a string beside the home. */
-    private Route orAsText(
-            StructColumns struct, Optional<Column> home, Column column, Way way, Branch branch, int depth) {
+    /** A decimal that has too many digits for its column goes to a string beside the primary column. */
+    private Mapping orAsText(
+            StructColumns struct, Optional<Column> primary, Column column, ColumnFit fit, Branch branch, int depth) {
         return changed(branch.shape(), depth, DerivedValues::textOfWideDecimal)
-                .<Route>map(text ->
-                        new Route.Either(column.cell(), way.route(), ofOwnType(struct, home, Branch.of(text), depth)))
-                .orElse(way.route());
+                .<Mapping>map(text ->
+                        new Mapping.Either(column.cell(), fit.mapping(), ofOwnType(struct, primary, Branch.of(text), depth)))
+                .orElse(fit.mapping());
     }
 
-    private Route byBranch(
-            String path, Shape.Choice choice, Map<String, Branch> branches, BiFunction<String, Branch, Route> plan) {
+    private Mapping byBranch(
+            String path, Shape.Choice choice, Map<String, Branch> branches, BiFunction<String, Branch, Mapping> plan) {
         hasSelector |= choice.selector().isPresent();
-        Map<String, Route> routes = new HashMap<>();
+        Map<String, Mapping> mappings = new HashMap<>();
         branches.forEach((name, branch) -> {
-            if (routes.isEmpty() || steps < MAX_STEPS) {
+            if (mappings.isEmpty() || cost < MAX_COST) {
                 count(name);
-                routes.put(name, plan.apply(name, branch));
+                mappings.put(name, plan.apply(name, branch));
             }
         });
-        return new Route.ByBranch(path, choice.selector(), routes);
+        return new Mapping.ByBranch(path, choice.selector(), mappings);
     }
 
     /** Returns the branches that may try a column. Two structs must not share it, nor plain text and JSON. */
@@ -369,104 +369,104 @@ final class DerivedColumns {
     }
 
     /** Returns how values get into a column, and extends the structs in it. Empty if it can hold none of them. */
-    private Optional<Way> into(Column column, Shape given, int depth) {
+    private Optional<ColumnFit> into(Column column, Shape given, int depth) {
         count(column.path);
         Shape shape = Branches.rawOf(given);
         String text = textOf(column, shape);
         boolean isJson = text.equals(JSON_TEXT) || text.equals(UNION_TEXT);
         if (shape instanceof Shape.Struct struct && (isJson || column.type.isStructType())) {
-            tags.addIfRoom(column.path, Branches.tagsOf(struct));
+            tags.addIfFits(column.path, Branches.tagsOf(struct));
         }
         if (shape instanceof Shape.Choice choice && !text.equals(UNION_TEXT)) {
             return Optional.of(intoElement(column, choice, depth));
         }
         if (isJson && needsJson(shape)) {
-            return Optional.of(new Way(new Route.ToJsonText(column.cell()), true));
+            return Optional.of(new ColumnFit(new Mapping.ToJsonText(column.cell()), true));
         }
         if (shape instanceof Shape.Nested nested) {
             return inside(nested, () -> intoNested(column, nested, depth + 1));
         }
         if (shape instanceof Shape.Converted converted) {
-            return Optional.of(new Way(
-                    new Route.ToConverted(column.cell(), converted.result(), converted.convert()),
+            return Optional.of(new ColumnFit(
+                    new Mapping.ToConverted(column.cell(), converted.result(), converted.convert()),
                     DerivedValues.holdsAll(column.type, converted.result())));
         }
         if (shape == Shape.Scalar.JSON) {
-            return Optional.of(new Way(ofAnything(column), false));
+            return Optional.of(new ColumnFit(ofAnything(column), false));
         }
         // Release 0.4.0 has put each scalar into JSON text as plain text.
         Shape scalar = isJson && !DerivedValues.isBytes(shape) ? Shape.Scalar.STRING : shape;
         return Optional.of(
-                new Way(new Route.ToScalar(column.cell(), scalar), DerivedValues.holdsAll(column.type, scalar)));
+                new ColumnFit(new Mapping.ToScalar(column.cell(), scalar), DerivedValues.holdsAll(column.type, scalar)));
     }
 
-    private Optional<Way> intoNested(Column column, Shape.Nested shape, int depth) {
+    private Optional<ColumnFit> intoNested(Column column, Shape.Nested shape, int depth) {
         return switch (shape) {
             case Shape.Struct given
             when column.type instanceof Types.StructType struct && !tags.has(column.path, UNION_STRUCT) -> {
                 StructColumns fields = new StructColumns(column.path, struct, tags);
-                Route content = ofFields(fields, given.fields().get(), depth);
+                Mapping content = ofFields(fields, given.fields().get(), depth);
                 column.type = fields.toType();
-                yield Optional.of(new Way(new Route.ToStruct(column.cell(), content), true));
+                yield Optional.of(new ColumnFit(new Mapping.ToStruct(column.cell(), content), true));
             }
             case Shape.ListOf given
             when column.type instanceof Types.ListType list -> {
                 Column element = elementOf(column);
-                Optional<Way> way = into(element, given.element().get(), depth);
+                Optional<ColumnFit> fit = into(element, given.element().get(), depth);
                 column.type = Types.ListType.ofOptional(list.elementId(), element.type);
-                yield way.map(each -> new Way(new Route.ToList(column.cell(), each.route()), each.holdsAll()));
+                yield fit.map(each -> new ColumnFit(new Mapping.ToList(column.cell(), each.mapping()), each.holdsAll()));
             }
             case Shape.MapOf given
             when isMapOfStrings(column.type) -> {
                 Types.MapType map = column.type.asMapType();
                 Column value = elementOf(column);
-                Optional<Way> way = into(value, given.value().get(), depth);
+                Optional<ColumnFit> fit = into(value, given.value().get(), depth);
                 column.type = Types.MapType.ofOptional(map.keyId(), map.valueId(), map.keyType(), value.type);
-                yield way.map(each -> new Way(new Route.ToMap(column.cell(), each.route()), each.holdsAll()));
+                yield fit.map(each -> new ColumnFit(new Mapping.ToMap(column.cell(), each.mapping()), each.holdsAll()));
             }
             default -> Optional.empty();
         };
     }
 
     /** An element has nothing beside it. So it is a struct of the branches, or the whole list may need another column. */
-    private Way intoElement(Column element, Shape.Choice choice, int depth) {
+    private ColumnFit intoElement(Column element, Shape.Choice choice, int depth) {
         Map<String, Branch> branches = Branches.of(choice);
         if (element.type instanceof Types.StructType struct && tags.has(element.path, UNION_STRUCT)) {
             StructColumns fields = new StructColumns(element.path, struct, tags);
-            Route content = byBranch(element.path, choice, branches, (name, each) -> ofBranch(fields, each, depth + 1));
+            Mapping content = byBranch(element.path, choice, branches, (name, each) -> ofBranch(fields, each, depth + 1));
             element.type = fields.toType();
-            return new Way(new Route.ToStruct(element.cell(), content), true);
+            return new ColumnFit(new Mapping.ToStruct(element.cell(), content), true);
         }
         Set<String> fitting = mayGoInto(element, choice, branches);
-        List<Way> ways = new ArrayList<>();
-        Route route = byBranch(element.path, choice, branches, (name, branch) -> {
-            Way way = (fitting.contains(name) ? into(element, branch.shape(), depth) : Optional.<Way>empty())
-                    .orElseGet(() -> new Way(misfitOf(element), false));
-            ways.add(way);
-            return way.route();
+        List<ColumnFit> fits = new ArrayList<>();
+        Mapping mapping = byBranch(element.path, choice, branches, (name, branch) -> {
+            ColumnFit fit = (fitting.contains(name) ? into(element, branch.shape(), depth) : Optional.<ColumnFit>empty())
+                    .orElseGet(() -> new ColumnFit(misfitOf(element), false));
+            fits.add(fit);
+            return fit.mapping();
         });
-        return new Way(route, ways.stream().allMatch(Way::holdsAll));
+        return new ColumnFit(mapping, fits.stream().allMatch(ColumnFit::holdsAll));
     }
 
-    /** Returns the route of a value about which the schema says nothing. It fits if the column has all its parts. */
-    private Route ofAnything(Column column) {
+    /** Returns the mapping of a value about which the schema says nothing. It fits if the column has all its parts. */
+    private Mapping ofAnything(Column column) {
         count(column.path);
         if (column.type instanceof Types.StructType struct) {
-            Map<String, Route> fields = new HashMap<>();
+            Map<String, Mapping> fields = new HashMap<>();
             new StructColumns(column.path, struct, tags)
-                    .homesById()
+                    .primaryColumnsById()
                     .forEach((id, field) -> fields.put(id, ofAnything(field)));
-            return new Route.ToStruct(column.cell(), new Route.ByField(fields, /* isClosed= */ true, Optional.empty()));
+            return new Mapping.ToStruct(column.cell(), new Mapping.ByField(fields, /* isClosed= */ true, Optional.empty()));
         }
         if (column.type.isListType()) {
-            return new Route.ToList(column.cell(), ofAnything(elementOf(column)));
+            return new Mapping.ToList(column.cell(), ofAnything(elementOf(column)));
         }
         if (isMapOfStrings(column.type)) {
-            return new Route.ToMap(column.cell(), ofAnything(elementOf(column)));
+            return new Mapping.ToMap(column.cell(), ofAnything(elementOf(column)));
         }
         return tags.has(column.path, JSON_TEXT) || tags.has(column.path, UNION_TEXT)
-                ? new Route.ToJsonText(column.cell())
-                : new Route.ToScalar(column.cell(), Shape.Scalar.JSON);
+                ? new Mapping.ToJsonText(column.cell())
+                : new Mapping.ToScalar(column.cell(), Shape.Scalar.JSON);
     }
 
     private static boolean isMapOfStrings(Type type) {
@@ -478,8 +478,8 @@ final class DerivedColumns {
         return new Column(0, container.path + "[]", fields.getLast());
     }
 
-    private static Route misfitOf(Column column) {
-        return new Route.Nowhere(column.path + ": not a " + TableSchema.nameOf(column.type));
+    private static Mapping misfitOf(Column column) {
+        return new Mapping.Nowhere(column.path + ": not a " + TableSchema.nameOf(column.type));
     }
 
     /** Returns what a string column has, and nothing for another column. The first shape that it meets decides. */
@@ -531,7 +531,7 @@ final class DerivedColumns {
     }
 
     private Optional<Type> newList(String path, Shape.ListOf list, int depth) {
-        if (!takeRoom(1)) {
+        if (!reserveFields(1)) {
             return Optional.empty();
         }
         int elementId = ++lastId;
@@ -540,7 +540,7 @@ final class DerivedColumns {
     }
 
     private Optional<Type> newMap(String path, Shape.MapOf map, int depth) {
-        if (!takeRoom(2)) {
+        if (!reserveFields(2)) {
             return Optional.empty();
         }
         int keyId = ++lastId;
@@ -564,12 +564,12 @@ final class DerivedColumns {
         return Optional.of(Types.StructType.of());
     }
 
-    /** Counts a part of the route, which keeps this name in memory. */
+    /** Counts a part of the mapping, which keeps this name in memory. */
     private void count(String name) {
-        steps += 1 + name.length() / CHARS_PER_STEP;
+        cost += 1 + name.length() / CHARS_PER_COST_UNIT;
     }
 
-    private boolean takeRoom(int fields) {
+    private boolean reserveFields(int fields) {
         if (fieldsLeft < fields) {
             return false;
         }

@@ -35,7 +35,9 @@ final class JsonFields {
     private final boolean[] isPresent;
     private final @Nullable String[] capitalized;
 
-    /** A place in the JSON text, with the numbers of the pointers that end here, and of all that pass or end here. */
+    /**
+     * A location in the JSON text, with the numbers of the pointers that end here, and of all that pass or end here.
+     */
     private static final class Node {
         final Map<String, Node> children = new HashMap<>();
         final List<Integer> ending = new ArrayList<>();

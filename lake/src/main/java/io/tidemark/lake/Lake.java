@@ -79,7 +79,7 @@ public final class Lake {
      * @throws io.tidemark.store.StoreUnavailableException if the list of tables cannot be read
      */
     public synchronized LakeReport run(BooleanSupplier hasTime) {
-        Tally tally = new Tally();
+        RunTally tally = new RunTally();
         List<Turns> all = turnsOfAll(new RunContext(
                 services.log(),
                 services.operations().tables(),
@@ -150,7 +150,7 @@ public final class Lake {
         };
     }
 
-    private static boolean takeTurn(Turns turns, Tally tally) {
+    private static boolean takeTurn(Turns turns, RunTally tally) {
         String name = turns.table();
         try {
             return turns.next().getAsBoolean();

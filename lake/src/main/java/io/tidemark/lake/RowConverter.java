@@ -25,7 +25,7 @@ final class RowConverter {
 
     private static final int PLANS_BYTES = ShapeReader.MAX_RECORD_BYTES / 4;
 
-    private static final int ROUTE_PART_BYTES = 200;
+    private static final int MAPPING_PART_BYTES = 200;
 
     /** What a plan counts that keeps its schema in memory. So the cache has few of them. */
     private static final int SELECTOR_BYTES = PLANS_BYTES / 32;
@@ -47,7 +47,7 @@ final class RowConverter {
     private long rowsWithError;
     private long decodedBytes;
 
-    private record Known(Route route, String typeName, int memoryBytes) {}
+    private record Known(Mapping mapping, String typeName, int memoryBytes) {}
 
     /**
      * @param layout has the fields of a row, from {@link TableSchema#select}
@@ -161,9 +161,9 @@ final class RowConverter {
         Optional<String> json = decoded.map(value -> value.json().utf8()).or(() -> text);
         decodedBytes += decoded.map(value -> value.json().size()).orElse(0);
         if (hasDerived && decoded.isPresent()) {
-            Route route = planOf(RecordPart.VALUE, record, decoded.get()).route();
+            Mapping mapping = planOf(RecordPart.VALUE, record, decoded.get()).mapping();
             notes.addAll(
-                    new ShapeReader("kafka_value", /* checksExactness= */ false).fill(row, route, json.orElseThrow()));
+                    new ShapeReader("kafka_value", /* checksExactness= */ false).fill(row, mapping, json.orElseThrow()));
         } else if (hasDerived) {
             notes.add("kafka_value: names no schema of the registry");
         }
@@ -184,7 +184,7 @@ final class RowConverter {
     private void fillKey(Row row, StoredRecord record, ShapedDecoder.Value key) {
         ShapeReader reader = new ShapeReader("kafka_key", /* checksExactness= */ true);
         Known plan = planOf(RecordPart.KEY, record, key);
-        notes.addAll(reader.fill(row, plan.route(), key.json().utf8()));
+        notes.addAll(reader.fill(row, plan.mapping(), key.json().utf8()));
         decodedBytes += key.json().size();
         // Otherwise two different keys could get the same identity, and one would hide the other.
         if (reader.isExact()) {
@@ -207,9 +207,9 @@ final class RowConverter {
                                 value.shape(),
                                 value.earlierShapes().get()));
             }
-            int bytes = (1 + plan.steps()) * ROUTE_PART_BYTES + (plan.hasSelector() ? SELECTOR_BYTES : 0);
+            int bytes = (1 + plan.cost()) * MAPPING_PART_BYTES + (plan.hasSelector() ? SELECTOR_BYTES : 0);
             // The plans of a key and a value must not push each other out for each record.
-            return new Known(plan.route(), plan.typeName(), Math.min(bytes, PLANS_BYTES / 4));
+            return new Known(plan.mapping(), plan.typeName(), Math.min(bytes, PLANS_BYTES / 4));
         });
     }
 

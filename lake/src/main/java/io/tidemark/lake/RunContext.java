@@ -22,4 +22,4 @@ record RunContext(
         Lake.Limits limits,
         Map<String, Instant> sweeps,
         BooleanSupplier hasTime,
-        Tally tally) {}
+        RunTally tally) {}

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
 
-/** Fills the derived columns of a row from the JSON of one key or value, along the route of its shape. Used once. */
+/** Fills the derived columns of a row from the JSON of one key or value, along the mapping of its shape. Used once. */
 final class ShapeReader {
     /** A record needs about ten times its size in the heap on its way into a file. The limit is in whole MiB. */
     static final int MAX_RECORD_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2) >> 20 << 20;
@@ -43,7 +43,7 @@ final class ShapeReader {
     private int misfits;
     private boolean hasLostDetail;
 
-    /** A parser at the first token of a value. Following a route moves it to the last one. */
+    /** A parser at the first token of a value. Following a mapping moves it to the last one. */
     private record Input(JsonParser parser, String text) {
         JsonToken token() {
             return parser.currentToken();
@@ -60,9 +60,9 @@ final class ShapeReader {
         }
     }
 
-    /** A value that can follow several routes. */
+    /** A value that can follow several mappings. */
     private interface Kept {
-        void follow(Route route, Row row) throws IOException;
+        void follow(Mapping mapping, Row row) throws IOException;
     }
 
     /** @param name of the whole key or value in notes */
@@ -72,9 +72,9 @@ final class ShapeReader {
     }
 
     /** Returns the notes about what does not fit. */
-    List<String> fill(Row row, Route route, String json) {
+    List<String> fill(Row row, Mapping mapping, String json) {
         try {
-            follow(route, row, json);
+            follow(mapping, row, json);
         } catch (IOException e) {
             // The text is in memory, so it has exceeded a limit of the parser. One record must not stop the table.
             notes.clear();
@@ -88,40 +88,40 @@ final class ShapeReader {
         return misfits == 0 && !hasLostDetail;
     }
 
-    private void follow(Route route, Row row, String json) throws IOException {
+    private void follow(Mapping mapping, Row row, String json) throws IOException {
         try (JsonParser parser = JSON.createParser(json.toCharArray())) {
             parser.nextToken();
-            follow(route, row, new Input(parser, json));
+            follow(mapping, row, new Input(parser, json));
         }
     }
 
-    private void follow(Route route, Row row, Input input) throws IOException {
+    private void follow(Mapping mapping, Row row, Input input) throws IOException {
         if (input.token() == JsonToken.VALUE_NULL) {
             valuesLeft--;
             return;
         }
-        switch (route) {
-            case Route.ToScalar to -> set(row, to.cell(), readScalar(to, input), input);
-            case Route.ByField by -> readFields(by, row, input);
-            case Route.ToStruct to -> set(row, to.cell(), readStruct(to, input), input);
-            case Route.ToList to -> set(row, to.cell(), readList(to.element(), input), input);
-            case Route.ToMap to -> set(row, to.cell(), readMap(to.value(), input), input);
-            case Route.ToJsonText to -> set(row, to.cell(), Optional.of(input.json()), input);
-            case Route.ToConverted to ->
+        switch (mapping) {
+            case Mapping.ToScalar to -> set(row, to.cell(), readScalar(to, input), input);
+            case Mapping.ByField by -> readFields(by, row, input);
+            case Mapping.ToStruct to -> set(row, to.cell(), readStruct(to, input), input);
+            case Mapping.ToList to -> set(row, to.cell(), readList(to.element(), input), input);
+            case Mapping.ToMap to -> set(row, to.cell(), readMap(to.value(), input), input);
+            case Mapping.ToJsonText to -> set(row, to.cell(), Optional.of(input.json()), input);
+            case Mapping.ToConverted to ->
                 set(
                         row,
                         to.cell(),
                         to.convert().apply(input.json()).flatMap(text -> convert(to.cell(), to.result(), text)),
                         input);
-            case Route.ByBranch by -> readBranch(by, row, input);
-            case Route.Either either -> readEither(either, row, keep(input));
-            case Route.Each each -> {
+            case Mapping.ByBranch by -> readBranch(by, row, input);
+            case Mapping.Either either -> readEither(either, row, keep(input));
+            case Mapping.Each each -> {
                 Kept value = keep(input);
-                for (Route next : each.routes()) {
+                for (Mapping next : each.mappings()) {
                     value.follow(next, row);
                 }
             }
-            case Route.Nowhere nowhere -> {
+            case Mapping.Nowhere nowhere -> {
                 input.parser().skipChildren();
                 misfit(nowhere.note());
             }
@@ -130,13 +130,13 @@ final class ShapeReader {
 
     private Kept keep(Input input) throws IOException {
         if (!input.token().isStructStart()) {
-            return (route, row) -> follow(route, row, input);
+            return (mapping, row) -> follow(mapping, row, input);
         }
         String json = input.json();
-        return (route, row) -> follow(route, row, json);
+        return (mapping, row) -> follow(mapping, row, json);
     }
 
-    private void readEither(Route.Either either, Row row, Kept value) throws IOException {
+    private void readEither(Mapping.Either either, Row row, Kept value) throws IOException {
         int notesBefore = notes.size();
         int misfitsBefore = misfits;
         int valuesBefore = valuesLeft;
@@ -150,28 +150,28 @@ final class ShapeReader {
         }
     }
 
-    private void readBranch(Route.ByBranch by, Row row, Input input) throws IOException {
+    private void readBranch(Mapping.ByBranch by, Row row, Input input) throws IOException {
         if (by.selector().isEmpty()) {
             String branch = input.parser().nextFieldName();
             input.parser().nextToken();
-            follow(routeOf(by, branch), row, input);
+            follow(mappingOf(by, branch), row, input);
             input.parser().nextToken();
             return;
         }
         String json = input.json();
         try {
-            follow(routeOf(by, by.selector().get().branchOf(json, selectorSteps)), row, json);
+            follow(mappingOf(by, by.selector().get().branchOf(json, selectorSteps)), row, json);
         } catch (MisfitException e) {
             misfit(by.path() + e.getMessage().substring("$".length()));
         }
     }
 
-    private static Route routeOf(Route.ByBranch by, String branch) {
-        Route route = by.branches().get(branch);
-        return route == null ? new Route.Nowhere(by.path() + ": the schema has too many branches") : route;
+    private static Mapping mappingOf(Mapping.ByBranch by, String branch) {
+        Mapping mapping = by.branches().get(branch);
+        return mapping == null ? new Mapping.Nowhere(by.path() + ": the schema has too many branches") : mapping;
     }
 
-    private void set(Row row, Route.Cell cell, Optional<?> value, Input input) throws IOException {
+    private void set(Row row, Mapping.Cell cell, Optional<?> value, Input input) throws IOException {
         valuesLeft--;
         row.set(cell.position(), value.orElse(null));
         if (value.isEmpty()) {
@@ -190,17 +190,17 @@ final class ShapeReader {
         }
     }
 
-    private void readFields(Route.ByField by, Row row, Input input) throws IOException {
+    private void readFields(Mapping.ByField by, Row row, Input input) throws IOException {
         if (input.token() != JsonToken.START_OBJECT) {
             input.parser().skipChildren();
             misfit(name + ": not an object");
             return;
         }
         while (input.parser().nextToken() == JsonToken.FIELD_NAME) {
-            Route route = by.fields().get(input.parser().currentName());
+            Mapping mapping = by.fields().get(input.parser().currentName());
             input.parser().nextToken();
-            if (route != null) {
-                follow(route, row, input);
+            if (mapping != null) {
+                follow(mapping, row, input);
             } else {
                 input.parser().skipChildren();
                 hasLostDetail = true;
@@ -212,8 +212,8 @@ final class ShapeReader {
         by.note().ifPresent(this::misfit);
     }
 
-    private Optional<Row> readStruct(Route.ToStruct to, Input input) throws IOException {
-        if (to.content() instanceof Route.ByField && input.token() != JsonToken.START_OBJECT) {
+    private Optional<Row> readStruct(Mapping.ToStruct to, Input input) throws IOException {
+        if (to.content() instanceof Mapping.ByField && input.token() != JsonToken.START_OBJECT) {
             return Optional.empty();
         }
         Row struct = new Row(to.cell().type().asStructType().fields().size());
@@ -222,7 +222,7 @@ final class ShapeReader {
         return Optional.of(struct);
     }
 
-    private Optional<?> readList(Route element, Input input) throws IOException {
+    private Optional<?> readList(Mapping element, Input input) throws IOException {
         if (input.token() != JsonToken.START_ARRAY) {
             return Optional.empty();
         }
@@ -235,7 +235,7 @@ final class ShapeReader {
         return valuesLeft < 0 ? Optional.empty() : Optional.of(list);
     }
 
-    private Optional<?> readMap(Route value, Input input) throws IOException {
+    private Optional<?> readMap(Mapping value, Input input) throws IOException {
         if (input.token() != JsonToken.START_OBJECT) {
             return Optional.empty();
         }
@@ -258,13 +258,13 @@ final class ShapeReader {
         return valuesLeft >= 0;
     }
 
-    private @Nullable Object readElement(Route route, Input input) throws IOException {
+    private @Nullable Object readElement(Mapping mapping, Input input) throws IOException {
         Row element = new Row(1);
-        follow(route, element, input);
+        follow(mapping, element, input);
         return element.get(0, Object.class);
     }
 
-    private Optional<?> readScalar(Route.ToScalar to, Input input) throws IOException {
+    private Optional<?> readScalar(Mapping.ToScalar to, Input input) throws IOException {
         if (input.token().isStructStart()) {
             // JSON is not validated, so a string can turn out to be an object.
             return to.shape() == Shape.Scalar.STRING && to.cell().type() instanceof Types.StringType
@@ -284,7 +284,7 @@ final class ShapeReader {
         };
     }
 
-    private Optional<?> convert(Route.Cell cell, Shape shape, String text) {
+    private Optional<?> convert(Mapping.Cell cell, Shape shape, String text) {
         Optional<?> value = DerivedValues.convert(cell.type(), shape, text);
         hasLostDetail |= checksExactness && value.isPresent() && !DerivedValues.isExact(value.get(), text);
         return value;

@@ -98,8 +98,8 @@ final class SnapshotPositions {
     }
 
     private static void lowerToRowsOf(InputFile file, Schema table, List<Long> next) {
-        Schema place = new Schema(table.findField("kafka_partition"), table.findField("kafka_offset"));
-        try (CloseableIterable<StructLike> rows = ParquetFile.read(file, place)) {
+        Schema position = new Schema(table.findField("kafka_partition"), table.findField("kafka_offset"));
+        try (CloseableIterable<StructLike> rows = ParquetFile.read(file, position)) {
             for (StructLike row : rows) {
                 int partition = row.get(0, Integer.class);
                 if (partition < next.size()) {

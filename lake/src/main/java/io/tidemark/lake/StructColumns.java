@@ -19,7 +19,8 @@ import org.apache.iceberg.types.Types;
  * The columns of a table, or the fields of one struct in it, while they are extended. Says which of them belong to a
  * field of a schema, and names the new ones.
  *
- * <p>A column is either the home of a field, or stands beside one for the values that the home cannot hold.
+ * <p>A column is either the primary column of a field, or stands beside one for the values that the primary column
+ * cannot hold.
  */
 final class StructColumns {
     private static final String FIELD = "field";
@@ -52,8 +53,8 @@ final class StructColumns {
             return field.name();
         }
 
-        Route.Cell cell() {
-            return new Route.Cell(position, path, type);
+        Mapping.Cell cell() {
+            return new Mapping.Cell(position, path, type);
         }
     }
 
@@ -134,11 +135,11 @@ final class StructColumns {
     }
 
     /**
-     * Returns the homes of those fields that have one. No column is the home of two. A column that knows an id of a
-     * field comes before one that only has its name. A field has several if they were added before it was known to be
-     * the same field.
+     * Returns the primary columns of those fields that have one. No column is the primary column of two. A column that
+     * knows an id of a field comes before one that only has its name. A field has several if they were added before it
+     * was known to be the same field.
      */
-    Map<String, List<Column>> homesOf(Map<String, Shape.Field> fields) {
+    Map<String, List<Column>> primaryColumnsOf(Map<String, Shape.Field> fields) {
         Map<String, List<String>> byTag = new HashMap<>();
         Map<String, List<String>> byName = new HashMap<>();
         fields.forEach((name, field) -> {
@@ -149,7 +150,7 @@ final class StructColumns {
                     .forEach(id -> byName.computeIfAbsent(columnNameOf(id), any -> new ArrayList<>())
                             .add(name));
         });
-        Map<String, List<Column>> homes = new HashMap<>();
+        Map<String, List<Column>> primaries = new HashMap<>();
         Map<String, Column> free = new HashMap<>();
         usable().filter(column -> !tags.hasKind(column.path, BESIDE)).forEach(column -> {
             List<String> claims = tags.hasKind(column.path, FIELD)
@@ -162,31 +163,31 @@ final class StructColumns {
                     .findFirst()
                     .or(() -> claims.stream().findFirst())
                     .ifPresentOrElse(
-                            name -> homes.computeIfAbsent(name, any -> new ArrayList<>())
+                            name -> primaries.computeIfAbsent(name, any -> new ArrayList<>())
                                     .add(column),
                             () -> free.put(column.name(), column));
         });
         for (String name : fields.keySet()) {
-            if (!homes.containsKey(name) && free.containsKey(columnNameOf(name))) {
-                homes.put(name, List.of(free.remove(columnNameOf(name))));
+            if (!primaries.containsKey(name) && free.containsKey(columnNameOf(name))) {
+                primaries.put(name, List.of(free.remove(columnNameOf(name))));
             }
         }
-        return homes;
+        return primaries;
     }
 
-    /** Returns each home by the first id that it has known. */
-    Map<String, Column> homesById() {
-        Map<String, Column> homes = new HashMap<>();
+    /** Returns each primary column by the first id that it has known. */
+    Map<String, Column> primaryColumnsById() {
+        Map<String, Column> primaries = new HashMap<>();
         usable().forEach(column -> tags.of(column.path).stream()
                 .filter(tag -> tag.startsWith(FIELD + " "))
                 .findFirst()
-                .ifPresent(tag -> homes.putIfAbsent(tag.substring(FIELD.length() + 1), column)));
-        return homes;
+                .ifPresent(tag -> primaries.putIfAbsent(tag.substring(FIELD.length() + 1), column)));
+        return primaries;
     }
 
-    /** Remembers the ids of a field, so that its home is found after a rename. */
-    void claim(Column home, Shape.Field field) {
-        tags.addIfRoom(home.path, tagsOf(field));
+    /** Remembers the ids of a field, so that its primary column is found after a rename. */
+    void claim(Column primary, Shape.Field field) {
+        tags.addIfFits(primary.path, tagsOf(field));
     }
 
     private static List<String> tagsOf(Shape.Field field) {
@@ -194,29 +195,29 @@ final class StructColumns {
     }
 
     /** Adds a column, whose type the caller must set. */
-    Column addHome(int id, String name, Shape.Field field) {
+    Column addPrimaryColumn(int id, String name, Shape.Field field) {
         return add(id, columnNameOf(name), tagsOf(field));
     }
 
-    /** @param home empty for a column that stands for a whole branch of a union */
-    Optional<Column> findBeside(Optional<Column> home, List<String> typeIds) {
-        return besideTags(home, typeIds).stream()
+    /** @param primary empty for a column that stands for a whole branch of a union */
+    Optional<Column> findBeside(Optional<Column> primary, List<String> typeIds) {
+        return besideTags(primary, typeIds).stream()
                 .flatMap(tag -> usable().filter(column -> tags.has(column.path, tag)))
                 .findFirst();
     }
 
-    void claimBeside(Column column, Optional<Column> home, List<String> typeIds) {
-        tags.addIfRoom(column.path, besideTags(home, typeIds));
+    void claimBeside(Column column, Optional<Column> primary, List<String> typeIds) {
+        tags.addIfFits(column.path, besideTags(primary, typeIds));
     }
 
     /** Adds a column, whose type the caller must set. */
-    Column addBeside(int id, Optional<Column> home, List<String> typeIds, String label) {
-        String name = home.map(column -> column.name() + "__" + nameOf(label)).orElseGet(() -> columnNameOf(label));
-        return add(id, name, besideTags(home, typeIds));
+    Column addBeside(int id, Optional<Column> primary, List<String> typeIds, String label) {
+        String name = primary.map(column -> column.name() + "__" + nameOf(label)).orElseGet(() -> columnNameOf(label));
+        return add(id, name, besideTags(primary, typeIds));
     }
 
-    private List<String> besideTags(Optional<Column> home, List<String> typeIds) {
-        String name = home.map(Column::name).orElse("");
+    private List<String> besideTags(Optional<Column> primary, List<String> typeIds) {
+        String name = primary.map(Column::name).orElse("");
         return typeIds.stream()
                 .map(id -> ColumnTags.tag(BESIDE, name + " " + id))
                 .toList();
@@ -226,7 +227,7 @@ final class StructColumns {
         Column column = append(Types.NestedField.optional(id, freeName(wanted), Types.StringType.get()));
         tags.forget(column.path);
         tags.add(column.path, ownTags.get(0));
-        tags.addIfRoom(column.path, ownTags);
+        tags.addIfFits(column.path, ownTags);
         return column;
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores times of day as strings, because Spark reads no table with a column of Iceberg's type for them.
  *
- * <p>Such a string has a tag. Routes and the {@link KeyIdentity} take it for a time, and a row gets the text last. So
+ * <p>Such a string has a tag. Mappings and the {@link KeyIdentity} take it for a time, and a row gets the text last. So
  * they are the same as for the columns of the type time, which release 0.5.0 has added.
  */
 final class TimeColumns {

@@ -10,7 +10,7 @@ import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.Sha256;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.ops.repair.ErasurePlan;
-import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.Cutover;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
@@ -142,8 +142,8 @@ class RestoredErasedRowsTest {
     }
 
     private ErasurePlan cutOver(TestEnvironment restored) {
-        return new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(new LogSwitch.Replaced(lake.world.objects(), lake.world.items())))
+        return new Cutover(restored.objects(), restored.items(), restored.environment())
+                .follow(Optional.of(new Cutover.Replaced(lake.world.objects(), lake.world.items())))
                 .erasures();
     }
 

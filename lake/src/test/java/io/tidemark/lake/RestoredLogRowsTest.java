@@ -7,7 +7,7 @@ import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.RowRemoval;
 import io.tidemark.maintenance.GapWriter;
-import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.Cutover;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.simulation.TestEnvironment;
@@ -44,7 +44,7 @@ class RestoredLogRowsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void switchDeletesTheRowsOfDroppedRecordsAndOfLaterPartitions(boolean isPaused) {
+    void cutoverDeletesTheRowsOfDroppedRecordsAndOfLaterPartitions(boolean isPaused) {
         lake.set(TopicConfig.TABLE_ENABLE, Boolean.toString(!isPaused));
         TestEnvironment restored = lake.world.copyOfTable();
         lake.set(TopicConfig.TABLE_ENABLE, "true");
@@ -53,8 +53,8 @@ class RestoredLogRowsTest {
         lake.append(1, "dropped");
         lake.run();
 
-        new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(new LogSwitch.Replaced(lake.world.objects(), lake.world.items())));
+        new Cutover(restored.objects(), restored.items(), restored.environment())
+                .follow(Optional.of(new Cutover.Replaced(lake.world.objects(), lake.world.items())));
         TestProcess log = restored.process();
         Bytes batch = BatchWriter.write(
                 List.of(LakeFixture.record(1, "b")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
@@ -71,13 +71,13 @@ class RestoredLogRowsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"at the end", "before a record", "trimmed"})
-    void gapIsNotMissed(String place) {
+    void gapIsNotMissed(String position) {
         dropUpTo(JUMP);
-        if (place.equals("at the end")) {
+        if (position.equals("at the end")) {
             assertThat(lake.run().missedOffsets()).isZero();
         }
         lake.append(0, "b");
-        if (place.equals("trimmed")) {
+        if (position.equals("trimmed")) {
             lake.world.deleteBefore(LakeFixture.partition(ORDERS, 0), JUMP);
         }
 

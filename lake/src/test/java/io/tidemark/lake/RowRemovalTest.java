@@ -129,7 +129,7 @@ class RowRemovalTest {
     }
 
     @Test
-    void requestWithAnOriginRemovesOnlyTheLettersOfThatTopic() {
+    void requestWithAnOriginRemovesOnlyTheDeadLettersOfThatTopic() {
         lake.append(ORDERS, 0, List.of(letter("a1", "users"), letter("a2", "jobs"), letter("b1", "users")));
         copy(0, "a3");
         lake.append(ORDERS, 1, List.of(letter("a4", null), letter("a5", "users2"), letter("a6", "users")));

@@ -165,7 +165,7 @@ class SchemaChangesPropertyTest {
         return cell instanceof ByteBuffer bytes ? Bytes.copyOf(bytes.duplicate()) : cell;
     }
 
-    /** A field has one home, whatever its names, and columns beside it. */
+    /** A field has one primary column, whatever its names, and columns beside it. */
     private static boolean holdsField(Record struct, Field field, Value value) {
         List<String> columns = struct.struct().fields().stream()
                 .map(Types.NestedField::name)

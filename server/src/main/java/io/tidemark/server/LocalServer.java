@@ -11,7 +11,7 @@ import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.cluster.access.AccessStore;
 import io.tidemark.cluster.cost.SharedUsage;
 import io.tidemark.maintenance.MaintenanceHelpers;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
@@ -78,7 +78,7 @@ public final class LocalServer implements AutoCloseable {
             StoreMetrics storeMetrics,
             CostRoute cost,
             Optional<Security> security,
-            Optional<TimeStepFile> stepFile,
+            Optional<InMemoryTimeIndexFile> memoryIndexFile,
             Executor storeCalls) {}
 
     private LocalServer(ItemAndObjectStores stores, HttpListener listener, KafkaServer kafka, Background background) {
@@ -160,15 +160,15 @@ public final class LocalServer implements AutoCloseable {
                 system);
         ServerHeap heap = options.heap(security.isPresent());
         ItemStore items = storeMetrics.metered(stores.items());
-        Optional<TimeStepIndex> steps =
-                stores.embedded().map(owned -> new TimeStepIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
-        Optional<TimeStepFile> stepFile = options.location() instanceof StorageBackend.Directory directory
-                ? steps.map(index -> new TimeStepFile(directory.path().resolve("time-steps"), index))
+        Optional<InMemoryTimeIndex> memoryIndex =
+                stores.embedded().map(owned -> new InMemoryTimeIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
+        Optional<InMemoryTimeIndexFile> memoryIndexFile = options.location() instanceof StorageBackend.Directory directory
+                ? memoryIndex.map(index -> new InMemoryTimeIndexFile(directory.path().resolve("time-steps"), index))
                 : Optional.empty();
-        stepFile.ifPresent(TimeStepFile::load);
+        memoryIndexFile.ifPresent(InMemoryTimeIndexFile::load);
         ObjectStore objects = storeMetrics.metered(stores.objects());
-        LogStores logStores = steps.isPresent()
-                ? LogStores.withTimeIndex(objects, steps.get(), system.storage())
+        LogStores logStores = memoryIndex.isPresent()
+                ? LogStores.withTimeIndex(objects, memoryIndex.get(), system.storage())
                 : LogStores.of(objects, items, system.storage());
         TidemarkSettings settings = new TidemarkSettings(
                         options.maintenanceSettings(System.getenv()).withMergeMemoryBytes(heap.mergeBytes()),
@@ -180,7 +180,7 @@ public final class LocalServer implements AutoCloseable {
                 .withMaxEarlyFlushes(options.maxEarlyFlushes());
         HandlerDependencies connected = HandlerDependencies.connect(logStores, settings, CLUSTER_ID);
         try {
-            return start(stores, system, options, connected, storeMetrics, security, stepFile);
+            return start(stores, system, options, connected, storeMetrics, security, memoryIndexFile);
         } catch (StartupException e) {
             security.ifPresent(Security::close);
             throw e;
@@ -194,7 +194,7 @@ public final class LocalServer implements AutoCloseable {
             HandlerDependencies connected,
             StoreMetrics storeMetrics,
             Optional<Security> security,
-            Optional<TimeStepFile> stepFile)
+            Optional<InMemoryTimeIndexFile> memoryIndexFile)
             throws StartupException {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
@@ -267,7 +267,7 @@ public final class LocalServer implements AutoCloseable {
                     new IcebergCatalogRoutes(services.operations().tables(), storeMetrics.metered(stores.objects()))
                             .byId());
             delivery.start(services.consumers(), services.log().newRecords(), wake, service.invocations());
-            stepFile.ifPresent(TimeStepFile::delete);
+            memoryIndexFile.ifPresent(InMemoryTimeIndexFile::delete);
             return new LocalServer(
                     stores,
                     listener,
@@ -285,7 +285,7 @@ public final class LocalServer implements AutoCloseable {
                             storeMetrics,
                             cost,
                             security,
-                            stepFile,
+                            memoryIndexFile,
                             system.storage().executor()));
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
@@ -409,7 +409,7 @@ public final class LocalServer implements AutoCloseable {
         if (background.storeCalls() instanceof ExecutorService threads) {
             awaitStoreCalls(threads);
         }
-        background.stepFile().ifPresent(TimeStepFile::save);
+        background.memoryIndexFile().ifPresent(InMemoryTimeIndexFile::save);
         stores.close();
         LOG.info("the server has stopped");
     }

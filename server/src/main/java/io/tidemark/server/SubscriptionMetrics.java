@@ -7,7 +7,7 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.SubscriptionCursor;
 import java.util.Map;
 
@@ -58,9 +58,9 @@ final class SubscriptionMetrics {
 
     SubscriberInvoker counting(SubscriberInvoker invoker) {
         return (function, records) -> {
-            Answer answer = invoker.call(function, records);
-            failedCalls.inc(answer instanceof Answer.Handled ? 0 : 1);
-            return answer;
+            Response response = invoker.call(function, records);
+            failedCalls.inc(response instanceof Response.Handled ? 0 : 1);
+            return response;
         };
     }
 

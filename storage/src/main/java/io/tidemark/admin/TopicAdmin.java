@@ -70,7 +70,7 @@ public final class TopicAdmin {
     public ResultOrError<Topic> create(NewTopic request) {
         return TopicName.parse(request.name())
                 .then(TopicAdmin::changeable)
-                .then(name -> limit.ifThereIsRoom(() -> createInternal(request)));
+                .then(name -> limit.ifWithinLimit(() -> createInternal(request)));
     }
 
     /**

@@ -33,7 +33,7 @@ final class TopicListLimit {
     }
 
     /** Runs a write that makes the list longer, or returns POLICY_VIOLATION. */
-    ResultOrError<Topic> ifThereIsRoom(Supplier<ResultOrError<Topic>> write) {
+    ResultOrError<Topic> ifWithinLimit(Supplier<ResultOrError<Topic>> write) {
         if (isFull()) {
             return ResultOrError.failure(
                     KafkaError.POLICY_VIOLATION,

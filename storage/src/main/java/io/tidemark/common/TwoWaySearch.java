@@ -78,7 +78,9 @@ public final class TwoWaySearch implements Predicate<Bytes> {
         return -1;
     }
 
-    /** Returns the first place at which both ends of the text match, or {@code last + 1}. Tries 16 places at once. */
+    /**
+     * Returns the first position at which both ends of the text match, or {@code last + 1}. Tries 16 positions at once.
+     */
     private int skipTo(byte[] data, int from, int last) {
         int distance = part.size() - 1;
         byte begin = part.sharedArray()[part.start()];

@@ -16,18 +16,18 @@ import java.util.function.Supplier;
 public final class CpuBudget {
     private static final ScopedValue<Meter> METER = ScopedValue.newInstance();
 
-    private final Semaphore places;
+    private final Semaphore permits;
     private final long shortNanos;
     private final LongSupplier cpuNanos;
     private final AtomicLong usedNanos = new AtomicLong();
 
     // guarded by this
-    private Place place = Place.NOT_ASKED;
+    private Permit permit = Permit.NOT_ASKED;
 
     /**
      * Whether the request holds one of its pool's permits for long requests. It asks only once, so a refusal is final.
      */
-    private enum Place {
+    private enum Permit {
         NOT_ASKED,
         TAKEN,
         REFUSED
@@ -49,8 +49,8 @@ public final class CpuBudget {
         }
     }
 
-    CpuBudget(Semaphore places, Duration shortTime, LongSupplier cpuNanos) {
-        this.places = places;
+    CpuBudget(Semaphore permits, Duration shortTime, LongSupplier cpuNanos) {
+        this.permits = permits;
         this.shortNanos = shortTime.toNanos();
         this.cpuNanos = cpuNanos;
     }
@@ -79,11 +79,11 @@ public final class CpuBudget {
     }
 
     /** Takes a permit for long requests, or rejects the request. Call it before work that needs much memory at once. */
-    public static void requirePlace() {
+    public static void requirePermit() {
         if (!METER.isBound()) {
             return;
         }
-        boolean hasPermit = METER.get().budget.takePlace();
+        boolean hasPermit = METER.get().budget.takePermit();
         if (!hasPermit) {
             throw CpuLimitException.busy();
         }
@@ -136,21 +136,21 @@ public final class CpuBudget {
     }
 
     private boolean forbids(long nanos) {
-        return nanos > shortNanos && (nanos > CpuLimit.MAX.toNanos() || !takePlace());
+        return nanos > shortNanos && (nanos > CpuLimit.MAX.toNanos() || !takePermit());
     }
 
-    private synchronized boolean takePlace() {
-        if (place == Place.NOT_ASKED) {
-            boolean isAcquired = places.tryAcquire();
-            place = isAcquired ? Place.TAKEN : Place.REFUSED;
+    private synchronized boolean takePermit() {
+        if (permit == Permit.NOT_ASKED) {
+            boolean isAcquired = permits.tryAcquire();
+            permit = isAcquired ? Permit.TAKEN : Permit.REFUSED;
         }
-        return place == Place.TAKEN;
+        return permit == Permit.TAKEN;
     }
 
-    synchronized void leavePlace() {
-        if (place == Place.TAKEN) {
-            places.release();
+    synchronized void leavePermit() {
+        if (permit == Permit.TAKEN) {
+            permits.release();
         }
-        place = Place.REFUSED;
+        permit = Permit.REFUSED;
     }
 }

@@ -20,7 +20,7 @@ public final class CpuLimit {
     /** For a caller whose threads no other request needs, such as a Lambda function. */
     public static final CpuLimit UNSHARED = new CpuLimit(Integer.MAX_VALUE);
 
-    private final Semaphore places;
+    private final Semaphore permits;
     private final Duration shortTime;
     private final LongSupplier cpuNanos;
 
@@ -35,7 +35,7 @@ public final class CpuLimit {
 
     /** @param cpuNanos returns the CPU time of the calling thread */
     public CpuLimit(int longRequests, Duration shortTime, LongSupplier cpuNanos) {
-        this.places = new Semaphore(longRequests);
+        this.permits = new Semaphore(longRequests);
         this.shortTime = shortTime;
         this.cpuNanos = cpuNanos;
     }
@@ -50,11 +50,11 @@ public final class CpuLimit {
 
     /** Runs a request with a new budget. */
     public <T> T call(Supplier<T> request) {
-        CpuBudget budget = new CpuBudget(places, shortTime, cpuNanos);
+        CpuBudget budget = new CpuBudget(permits, shortTime, cpuNanos);
         try {
             return budget.count(request);
         } finally {
-            budget.leavePlace();
+            budget.leavePermit();
         }
     }
 }

@@ -94,19 +94,19 @@ public final class DeadLetterTopics {
         headers.add(header(OFFSET, Long.toString(delivered.sourceOffset())));
         headers.add(header(ERROR, error));
         headers.add(header(TOPIC_ID, source.id().toString()));
-        NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
-        return append(topic, read, Map.of(record.offset(), letter));
+        NewRecord deadLetter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
+        return append(topic, read, Map.of(record.offset(), deadLetter));
     }
 
     /**
-     * Appends letters as one batch, and creates their topic if it is missing. Leaves out those whose record is being erased.
-     * Queues use this too.
+     * Appends dead letters as one batch, and creates their topic if it is missing. Leaves out those whose record is
+     * being erased. Queues use this too.
      *
-     * @param letters by the offset that their record has in the partition {@code read}
+     * @param deadLetters by the offset that their record has in the partition {@code read}
      */
-    public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> letters) {
+    public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> deadLetters) {
         return PartitionErrorConverter.guard(topic, () -> {
-            TreeMap<Long, NewRecord> kept = new TreeMap<>(letters);
+            TreeMap<Long, NewRecord> kept = new TreeMap<>(deadLetters);
             ErasedKeys.Check check = erased.check(kept.firstKey());
             kept.entrySet()
                     .removeIf(each ->
@@ -132,8 +132,8 @@ public final class DeadLetterTopics {
                                 each.record().key()));
     }
 
-    private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> letters) {
-        Bytes batch = BatchWriter.plain(letters, Optional.empty());
+    private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> deadLetters) {
+        Bytes batch = BatchWriter.plain(deadLetters, Optional.empty());
         ResultOrError<BatchAppendResult> answer = tryToAppend(topic, batch);
         boolean isMissing = answer.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
         return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, batch)) : answer;
@@ -149,8 +149,8 @@ public final class DeadLetterTopics {
      * Converts a record from a dead-letter topic back to the record that the subscriber could not handle. Restores its
      * original topic, partition, offset and headers.
      */
-    static DeliveredRecord restored(DeliveredRecord letter) {
-        StoredRecord record = letter.record();
+    static DeliveredRecord restored(DeliveredRecord deadLetter) {
+        StoredRecord record = deadLetter.record();
         Map<String, String> ours = new HashMap<>();
         record.headers().forEach(header -> header.value().ifPresent(value -> ours.put(header.name(), value.utf8())));
         try {
@@ -159,26 +159,27 @@ public final class DeadLetterTopics {
             long offset = Long.parseLong(ours.getOrDefault(OFFSET, ""));
             StoredRecord first = new StoredRecord(
                     record.offset(), record.timestampMs(), record.key(), record.value(), withoutOurs(record.headers()));
-            return new DeliveredRecord(source, offset, letter.timestampType(), first);
+            return new DeliveredRecord(source, offset, deadLetter.timestampType(), first);
         } catch (IllegalArgumentException e) {
             // the origin headers are missing or invalid: a client wrote this record directly to the dead-letter topic
-            return letter;
+            return deadLetter;
         }
     }
 
     /**
-     * Returns whether a letter is from a deleted topic that had the name of {@code source}. One from before 0.12.0 lacks the id
-     * of its topic. If both its record and the topic of the letters are older than {@code source}, the records of that topic decide.
+     * Returns whether a dead letter is from a deleted topic that had the name of {@code source}. One from before 0.12.0
+     * lacks the id of its topic. If both its record and the topic of the dead letters are older than {@code source},
+     * the records of that topic decide.
      */
     static boolean isOfDeletedTopic(
-            StoredRecord letter, Topic letters, Topic source, Predicate<DeliveredRecord> isUnknown) {
-        if (letter.headers().stream().anyMatch(header -> header.name().equals(TOPIC_ID))) {
-            return !letter.headers().contains(header(TOPIC_ID, source.id().toString()));
+            StoredRecord deadLetter, Topic deadLetters, Topic source, Predicate<DeliveredRecord> isUnknown) {
+        if (deadLetter.headers().stream().anyMatch(header -> header.name().equals(TOPIC_ID))) {
+            return !deadLetter.headers().contains(header(TOPIC_ID, source.id().toString()));
         }
         DeliveredRecord origin = restored(new DeliveredRecord(
-                new TopicPartition(letters.name(), 0), letter.offset(), TimestampType.CREATE_TIME, letter));
-        return letters.createdAt().isBefore(source.createdAt())
-                && letter.timestampMs() < source.createdAt().toEpochMilli()
+                new TopicPartition(deadLetters.name(), 0), deadLetter.offset(), TimestampType.CREATE_TIME, deadLetter));
+        return deadLetters.createdAt().isBefore(source.createdAt())
+                && deadLetter.timestampMs() < source.createdAt().toEpochMilli()
                 && (!source.hasPartition(origin.source().partition()) || isUnknown.test(origin));
     }
 
@@ -189,8 +190,8 @@ public final class DeadLetterTopics {
     }
 
     /** Returns whether a dead letter only names a record. A subscriber would take it for a tombstone. */
-    static boolean lacksContent(StoredRecord letter) {
-        return letter.value().isEmpty() && letter.headers().contains(CONTENT_OMITTED);
+    static boolean lacksContent(StoredRecord deadLetter) {
+        return deadLetter.value().isEmpty() && deadLetter.headers().contains(CONTENT_OMITTED);
     }
 
     private static List<RecordHeader> withoutOurs(List<RecordHeader> headers) {

@@ -42,9 +42,9 @@ public final class DeliveryMemory {
      * hang leave room for others. For a caller that cannot wait.
      */
     public synchronized boolean tryAdd(int bytes, long heldBytes) {
-        boolean hasRoom = freeBytes.availablePermits() > heldBytes && !freeBytes.hasQueuedThreads();
-        add(hasRoom ? bytes : 0);
-        return hasRoom;
+        boolean hasCapacity = freeBytes.availablePermits() > heldBytes && !freeBytes.hasQueuedThreads();
+        add(hasCapacity ? bytes : 0);
+        return hasCapacity;
     }
 
     /** Counts bytes until {@link #release}, even beyond the limit. */

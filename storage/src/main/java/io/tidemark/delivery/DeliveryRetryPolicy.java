@@ -1,6 +1,6 @@
 package io.tidemark.delivery;
 
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
@@ -64,11 +64,11 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     /** Decides how delivery continues, based on the result of invoking the subscriber. */
-    Decision afterCall(SubscriptionCursor cursor, RecordsToDeliver sent, Answer answer, Instant now) {
-        if (answer instanceof Answer.Failed failed) {
+    Decision afterCall(SubscriptionCursor cursor, RecordsToDeliver sent, Response response, Instant now) {
+        if (response instanceof Response.Failed failed) {
             return afterFailure(cursor, sent, failed, now);
         }
-        if (answer instanceof Answer.Unavailable unavailable) {
+        if (response instanceof Response.Unavailable unavailable) {
             int first = unavailable.firstLeft();
             SubscriptionCursor atRecord = first == 0
                     ? cursor
@@ -130,11 +130,11 @@ record DeliveryRetryPolicy(Subscription subscription) {
     }
 
     private static SubscriptionCursor afterRefusal(
-            SubscriptionCursor cursor, Answer.Unavailable answer, int batchSize, Instant now) {
+            SubscriptionCursor cursor, Response.Unavailable response, int batchSize, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
-        Duration own = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
-        Duration pause = answer.retryAfter().isZero() || answer.mayRun() ? own : answer.retryAfter();
+        Duration own = response.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
+        Duration pause = response.retryAfter().isZero() || response.mayRun() ? own : response.retryAfter();
         return cursor.with(
                 cursor.state(),
                 new Attempts(
@@ -143,10 +143,10 @@ record DeliveryRetryPolicy(Subscription subscription) {
                         refusals,
                         now.plus(pause),
                         before.deadInARow(),
-                        shortened(answer.error())));
+                        shortened(response.error())));
     }
 
-    private Decision afterFailure(SubscriptionCursor cursor, RecordsToDeliver sent, Answer.Failed failed, Instant now) {
+    private Decision afterFailure(SubscriptionCursor cursor, RecordsToDeliver sent, Response.Failed failed, Instant now) {
         int count = sent.records().size();
         if (failed.firstFailed().isEmpty() && count > 1) {
             Attempts halved = new Attempts(

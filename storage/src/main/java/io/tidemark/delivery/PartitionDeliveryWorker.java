@@ -5,7 +5,7 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.subscription.RedriveStore;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
@@ -81,7 +81,7 @@ record PartitionDeliveryWorker(
             PartitionHeadStore heads,
             PartitionFetcher fetch,
             Supplier<UnaryOperator<DeliveredRecord>> decoders,
-            RecordFilter.Compiler filters) {}
+            DeliveryFilter.Compiler filters) {}
 
     /**
      * Delivers records until none are left, a failure requires a long backoff, or the deadline passes.
@@ -301,7 +301,7 @@ record PartitionDeliveryWorker(
                 ahead = Optional.of(ahead.get().split(from, reserved.growIfFree(FETCH_BYTES)));
                 reserved.shrinkTo(ahead.get().sizeBytes());
             }
-            ResultOrError<RecordFilter> filter = reader.filters()
+            ResultOrError<DeliveryFilter> filter = reader.filters()
                     .of(
                             subscription.settings().filters(),
                             subscription
@@ -331,7 +331,7 @@ record PartitionDeliveryWorker(
         }
 
         private Optional<SubscriptionCursor> deliver(
-                TopicPartition name, SubscriptionCursor cursor, RecordFilter filter) {
+                TopicPartition name, SubscriptionCursor cursor, DeliveryFilter filter) {
             try (DeliveryMemory.Reservation forRecords = recordMemory.reservation()) {
                 Optional<RecordsToDeliver> unpacked;
                 try {
@@ -341,7 +341,7 @@ record PartitionDeliveryWorker(
                             cursor,
                             "cannot read a schema or an erasure request: "
                                     + e.kind().advice());
-                } catch (RecordFilter.UndecidedException e) {
+                } catch (DeliveryFilter.UndecidedException e) {
                     return tryLater(cursor, String.valueOf(e.getMessage()));
                 }
                 // The wait for memory can take too long. The next round then stops the delivery.
@@ -367,7 +367,7 @@ record PartitionDeliveryWorker(
         private Optional<RecordsToDeliver> unpack(
                 TopicPartition name,
                 SubscriptionCursor cursor,
-                RecordFilter filter,
+                DeliveryFilter filter,
                 DeliveryMemory.Reservation forRecords) {
             Supplier<RecordsToDeliver> records = () -> CpuLimit.UNSHARED.call(() -> RecordsToDeliver.of(
                     subscription,
@@ -404,13 +404,16 @@ record PartitionDeliveryWorker(
                                     || isErased.test(sent)));
         }
 
-        /** Returns whether the live topic ends before the place that this letter names, or has another record there. */
-        private boolean hasNeverHad(DeliveredRecord letter) {
-            StoredRecord copy = letter.record();
-            long offset = letter.sourceOffset();
-            return switch (fetch(source, letter.source().partition(), offset, 1)) {
+        /**
+         * Returns whether the live topic ends before the position that this dead letter names, or has another record
+         * there.
+         */
+        private boolean hasNeverHad(DeliveredRecord deadLetter) {
+            StoredRecord copy = deadLetter.record();
+            long offset = deadLetter.sourceOffset();
+            return switch (fetch(source, deadLetter.source().partition(), offset, 1)) {
                 case FetchResult.FailedFetch failed ->
-                    throw new RecordFilter.UndecidedException(
+                    throw new DeliveryFilter.UndecidedException(
                             "cannot read the records: " + failed.details().message());
                 case FetchResult.OutOfRange outOfRange -> offset > outOfRange.highWatermark();
                 case FetchedBatches found -> {
@@ -432,7 +435,7 @@ record PartitionDeliveryWorker(
                 window.close();
                 return next.end() > cursor.next() ? passOver(cursor, next) : releaseLease(cursor);
             }
-            boolean mayWait = next.room() > 0
+            boolean mayWait = next.capacity() > 0
                     && cursor.attempts().lastError().isEmpty()
                     && !batchWindow().isZero();
             if (mayWait && !fetchedFrom.equals(Optional.of(kept.unreadFrom(cursor)))) {
@@ -519,7 +522,7 @@ record PartitionDeliveryWorker(
             }
             if (waits) {
                 kept.keep(subscription, leased, next);
-                fullAt = Optional.of(next.stable() + next.room());
+                fullAt = Optional.of(next.stable() + next.capacity());
                 return Optional.of(leased);
             }
             window.close();
@@ -528,9 +531,9 @@ record PartitionDeliveryWorker(
                 return store(
                         leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
             }
-            Answer answer = invoker.call(subscription.settings().function(), next.records());
-            Decision decision = rules.afterCall(leased, next, answer, now());
-            if (answer instanceof Answer.Unavailable && answer.mayRun()) {
+            Response response = invoker.call(subscription.settings().function(), next.records());
+            Decision decision = rules.afterCall(leased, next, response, now());
+            if (response instanceof Response.Unavailable && response.mayRun()) {
                 // The lease stays until it expires, so that a pause waits for this call.
                 idleLeaseEnd = Instant.EPOCH;
                 replace(leased, next.counted(leased, decision.cursor()));

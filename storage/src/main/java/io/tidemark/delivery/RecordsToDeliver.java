@@ -4,7 +4,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.delivery.RecordFilter.Verdict;
+import io.tidemark.delivery.DeliveryFilter.Verdict;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
@@ -26,13 +26,13 @@ import java.util.function.UnaryOperator;
  * @param end the offset at which the next delivery starts
  * @param stable only records below this offset may be delivered. It is the last stable offset, or
  *     {@link SubscriptionCursor#until} if that is lower.
- * @param room how many more records the call could take
+ * @param capacity how many more records the call could take
  * @param isTooLarge true if the only record is too large for the function or the filter. If it is also too large to
  *     copy, it has no key and value, and one header that says so.
  * @param uncompared the offsets of the records that are left out as {@link Verdict#UNCOMPARED}
  */
 record RecordsToDeliver(
-        List<DeliveredRecord> records, long end, long stable, int room, boolean isTooLarge, List<Long> uncompared) {
+        List<DeliveredRecord> records, long end, long stable, int capacity, boolean isTooLarge, List<Long> uncompared) {
     /** Bytes of the function's JSON payload that are reserved for everything except the records. */
     private static final int ENVELOPE_BYTES = 1_000;
 
@@ -59,7 +59,7 @@ record RecordsToDeliver(
             HeldBatches fetched,
             long lastStableOffset,
             UnaryOperator<DeliveredRecord> decoder,
-            RecordFilter filter,
+            DeliveryFilter filter,
             BiPredicate<StoredRecord, DeliveredRecord> isLeftOut) {
         long stable = Math.min(lastStableOffset, cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
@@ -77,8 +77,8 @@ record RecordsToDeliver(
             }
         }
         long end = Math.min(stable, collector.cutAt.orElse(fetched.end()));
-        int room = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
-        return new RecordsToDeliver(collector.records, end, stable, room, collector.isTooLarge, collector.uncompared);
+        int capacity = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
+        return new RecordsToDeliver(collector.records, end, stable, capacity, collector.isTooLarge, collector.uncompared);
     }
 
     /** Returns the first offset that needs a call, or {@link #end}. */
@@ -105,7 +105,7 @@ record RecordsToDeliver(
         private final Optional<Replay> replay;
         private final boolean sendsJson;
         private final UnaryOperator<DeliveredRecord> decoder;
-        private final RecordFilter filter;
+        private final DeliveryFilter filter;
         private final BiPredicate<StoredRecord, DeliveredRecord> isLeftOut;
         private final TopicPartition partition;
         private final long next;
@@ -121,7 +121,7 @@ record RecordsToDeliver(
         Collector(
                 Subscription subscription,
                 UnaryOperator<DeliveredRecord> decoder,
-                RecordFilter filter,
+                DeliveryFilter filter,
                 BiPredicate<StoredRecord, DeliveredRecord> isLeftOut,
                 TopicPartition partition,
                 long next,

@@ -27,10 +27,10 @@ public interface SubscriberInvoker {
      *
      * @param function the ARN or the URL of the function
      */
-    Answer call(String function, List<DeliveredRecord> records);
+    Response call(String function, List<DeliveredRecord> records);
 
     /** The response of a function, or the reason why the function has not responded. */
-    sealed interface Answer {
+    sealed interface Response {
         /** Returns whether the function may still be running. */
         default boolean mayRun() {
             return false;
@@ -42,7 +42,7 @@ public interface SubscriberInvoker {
         }
 
         /** The function has handled all records. */
-        record Handled() implements Answer {}
+        record Handled() implements Response {}
 
         /**
          * The function has failed.
@@ -61,7 +61,7 @@ public interface SubscriberInvoker {
                 Map<Integer, String> reasons,
                 Set<Integer> rejected,
                 boolean mayRun)
-                implements Answer {
+                implements Response {
             public Failed {
                 onlyFailed = Set.copyOf(onlyFailed);
                 reasons = Map.copyOf(reasons);
@@ -107,7 +107,7 @@ public interface SubscriberInvoker {
                 boolean mayTakeOthers,
                 Set<Integer> handled,
                 Optional<Failed> tried)
-                implements Answer {
+                implements Response {
             private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
 
             public Unavailable {

@@ -36,7 +36,7 @@ public record SubscriptionCreator(
         SubscriptionStore store,
         SubscriptionStartOffsetLookup startFinder,
         DeadLetterTopics deadLetters,
-        RecordFilter.Compiler filters,
+        DeliveryFilter.Compiler filters,
         RuntimeEnvironment environment) {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
@@ -61,7 +61,7 @@ public record SubscriptionCreator(
     public static ResultOrError<Settings> check(SubscriptionRequest request) {
         return nameOf(request)
                 .then(name -> deadLetterName(request, name))
-                .then(letters -> checked(settings(request, request.start().orElse(Settings.LATEST))));
+                .then(deadLetters -> checked(settings(request, request.start().orElse(Settings.LATEST))));
     }
 
     private static ResultOrError<SubscriptionName> nameOf(SubscriptionRequest request) {
@@ -92,14 +92,14 @@ public record SubscriptionCreator(
                         : checkStart(start, environment.clock())
                                 .then(past -> topics.checkSubscribedPartitions(topic, maxPartitions)))
                 .then(valid -> deadLetterTopic(request, name))
-                .then(letters -> complete(
+                .then(deadLetters -> complete(
                         existing,
                         new Subscription(
                                 topic.name(),
                                 topic.id(),
                                 name,
                                 settings,
-                                letters,
+                                deadLetters,
                                 existing.map(Subscription::paused).orElse(startsPaused),
                                 existing.map(Subscription::incarnationId)
                                         .orElseGet(() -> environment.random().nextLong())),
@@ -169,9 +169,9 @@ public record SubscriptionCreator(
 
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
         return deadLetterName(request, name)
-                .then(letters -> letters.isEmpty()
-                        ? ResultOrError.of(letters)
-                        : deadLetters.createTopic(letters.get()).map(created -> letters));
+                .then(deadLetterTopic -> deadLetterTopic.isEmpty()
+                        ? ResultOrError.of(deadLetterTopic)
+                        : deadLetters.createTopic(deadLetterTopic.get()).map(created -> deadLetterTopic));
     }
 
     private static ResultOrError<Optional<TopicName>> deadLetterName(

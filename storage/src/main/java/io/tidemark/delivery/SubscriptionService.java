@@ -65,7 +65,7 @@ public final class SubscriptionService {
     private final SubscriptionStartOffsetLookup startFinder;
     private final SubscriptionCreator creation;
     private final ReplayStarter replays;
-    private final RecordFilter.Compiler filters;
+    private final DeliveryFilter.Compiler filters;
     private final PartitionDeliveryWorker delivery;
     private final SubscriptionDeliveryStarter starter;
     private final PartitionReader reader;
@@ -90,7 +90,7 @@ public final class SubscriptionService {
             ItemStore items,
             LogAccess log,
             DeliveryPools pools,
-            RecordFilter.Compiler filters,
+            DeliveryFilter.Compiler filters,
             RuntimeEnvironment environment) {
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
@@ -189,13 +189,13 @@ public final class SubscriptionService {
                         .orElseGet(() -> new DeadLetters(0, Optional.empty())));
     }
 
-    private DeadLetters deadLettersIn(Topic letters) {
+    private DeadLetters deadLettersIn(Topic deadLetters) {
         Optional<SubscriptionStatus> redrive =
-                store.find(letters.id(), RedriveStore.NAME).map(found -> status(letters, found));
+                store.find(deadLetters.id(), RedriveStore.NAME).map(found -> status(deadLetters, found));
         long redriven = redrive.flatMap(found -> found.partitions().stream().findFirst())
                 .map(progress -> progress.cursor().next())
                 .orElse(0L);
-        long pending = reader.read(letters.partition(0), snapshot -> {
+        long pending = reader.read(deadLetters.partition(0), snapshot -> {
                     long first = Math.max(redriven, snapshot.logStartOffset());
                     long end = Math.max(first, snapshot.lastStableOffset());
                     return snapshot.head().offsets().dropped().keptBetween(first, end);
@@ -401,23 +401,23 @@ public final class SubscriptionService {
             if (subscription.deadLetters().isEmpty()) {
                 return SubscriptionCreator.refused("The subscription " + name + " has no dead letters.");
             }
-            return topics.describe(subscription.deadLetters().get()).then(letters -> redrive(subscription, letters));
+            return topics.describe(subscription.deadLetters().get()).then(deadLetters -> redrive(subscription, deadLetters));
         });
     }
 
-    private ResultOrError<Subscription> redrive(Subscription subscription, Topic letters) {
-        Optional<Subscription> existing = store.find(letters.id(), RedriveStore.NAME);
+    private ResultOrError<Subscription> redrive(Subscription subscription, Topic deadLetters) {
+        Optional<Subscription> existing = store.find(deadLetters.id(), RedriveStore.NAME);
         Subscription wanted = RedriveStore.redrive(
                 subscription,
-                letters.name(),
-                letters.id(),
+                deadLetters.name(),
+                deadLetters.id(),
                 existing.map(Subscription::incarnationId)
                         .orElseGet(() -> environment.random().nextLong()));
-        long end = startFinder.find(letters, 0, Settings.LATEST);
+        long end = startFinder.find(deadLetters, 0, Settings.LATEST);
         // A call can begin as soon as the cursor has its end. A second write of the cursor would repeat that call.
-        return creation.complete(existing, wanted, letters)
+        return creation.complete(existing, wanted, deadLetters)
                 .then(redrive -> change(
-                        letters.name(),
+                        deadLetters.name(),
                         redrive.name().value(),
                         false,
                         cursor -> cursor.with(State.ACTIVE, Attempts.NONE).endingAt(end)));

@@ -58,13 +58,13 @@ public record SubscriptionStatus(
             Attempts attempts = cursor.attempts();
             int failures = attempts.tries() + attempts.refusals();
             // The error of a dead letter stays until the next call has ended, but holds nothing back.
-            boolean isBehindALetter = failures == 0
+            boolean isBehindADeadLetter = failures == 0
                     && attempts.batchSize() == 1
                     && cursor.totals().deadLetters() > 0;
             // A wait without a failure of the function follows several failures of the stores.
             boolean lasts = failures >= LASTING_FAILURES
                     || (failures == 0 && attempts.notBefore().isAfter(Instant.EPOCH))
-                    || (!isBehindALetter
+                    || (!isBehindADeadLetter
                             && behind.filter(age -> age.compareTo(LASTING_DELAY) >= 0)
                                     .isPresent());
             boolean isHeldBack = lag > 0 && !attempts.lastError().isEmpty() && lasts;

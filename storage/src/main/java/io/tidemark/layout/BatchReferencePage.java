@@ -53,9 +53,9 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
      * @param hashes for each reference, the key hashes of its records
      */
     public BatchReferencePage withKeys(PartitionId partition, List<Set<Long>> hashes) {
-        int roomBytes =
+        int freeBytes =
                 Math.floorMod(-ItemSize.bytes(key(partition, baseOffset), encode()), WRITE_UNIT_BYTES) - KEYS.length();
-        return new BatchReferencePage(baseOffset, references, PageKeyFilter.pack(hashes, roomBytes));
+        return new BatchReferencePage(baseOffset, references, PageKeyFilter.pack(hashes, freeBytes));
     }
 
     /** Returns one filter for each reference. */

@@ -22,7 +22,7 @@ public record PageKeyFilter(boolean hasSchema, Bytes bits) {
     private static final int SCHEMA_BIT = 128;
     private static final int BYTES_PER_HASH = 4;
 
-    /** Each gives one bit of a hash's place in the filter. */
+    /** Each gives one bit of a hash's position in the filter. */
     private static final List<Long> FACTORS =
             List.of(0x9E3779B97F4A7C15L, 0xBF58476D1CE4E5B9L, 0x94D049BB133111EBL, 0xD6E8FEB86659FD93L);
 
@@ -42,9 +42,9 @@ public record PageKeyFilter(boolean hasSchema, Bytes bits) {
     }
 
     /** Returns the attribute for references with these hashes. The largest filters shrink to fit. Empty if none is of use. */
-    static Bytes pack(List<Set<Long>> references, int roomBytes) {
+    static Bytes pack(List<Set<Long>> references, int freeBytes) {
         int maxBytes = MAX_BYTES;
-        while (maxBytes > 0 && sizeOf(references, maxBytes) > roomBytes) {
+        while (maxBytes > 0 && sizeOf(references, maxBytes) > freeBytes) {
             maxBytes--;
         }
         ByteBuffer packed = ByteBuffer.allocate(sizeOf(references, maxBytes));

@@ -89,8 +89,8 @@ public record PartitionHead(
      * @param sealed the offset at which the pages end and the tail begins
      * @param merged the offset at which the segments end and the pages begin
      * @param cleaned the offset below which all segments are compacted
-     * @param erased an upper bound (exclusive) for the offsets of all erasure requests ({@link ErasureOrders}) that the
-     *     partition has ever had. It is not stored until the first request.
+     * @param erased an upper bound (exclusive) for the offsets of all erasure requests ({@link ErasureRequests}) that
+     *     the partition has ever had. It is not stored until the first request.
      * @param dropped the offset gaps that restores have left. They are stored as one list with the start and end of
      *     each gap, which is omitted if there are no gaps.
      */

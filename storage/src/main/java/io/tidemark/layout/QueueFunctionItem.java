@@ -111,7 +111,7 @@ public record QueueFunctionItem(
                 .set(
                         "letters",
                         ItemValue.of(
-                                redrive.map(range -> range.letters().toString()).orElse("")))
+                                redrive.map(range -> range.deadLetters().toString()).orElse("")))
                 .set(
                         "dead",
                         ItemValue.of(redrive.map(range -> range.topic().value()).orElse("")))

@@ -114,8 +114,8 @@ public record SubscriptionCursor(
             this(skipped, deadLetters, 0, 0);
         }
 
-        public Totals plus(long moreSkipped, long moreLetters, long moreHandled) {
-            return new Totals(skipped + moreSkipped, deadLetters + moreLetters, handled + moreHandled, uncompared);
+        public Totals plus(long moreSkipped, long moreDeadLetters, long moreHandled) {
+            return new Totals(skipped + moreSkipped, deadLetters + moreDeadLetters, handled + moreHandled, uncompared);
         }
 
         public Totals plusUncompared(long more) {

@@ -22,8 +22,8 @@ import java.util.function.LongPredicate;
  * <p>The timestamp of a stored record never changes, so this guarantee stays true. A delayed write of an old entry is
  * therefore harmless. A missing entry only makes searches slower.
  *
- * <p>An entry can also contain batch locations ({@link Places}), so that a lookup can read the right batch directly. A
- * segment gets several entries if its batch locations do not fit into one.
+ * <p>An entry can also contain batch locations ({@link BatchLocations}), so that a lookup can read the right batch
+ * directly. A segment gets several entries if its batch locations do not fit into one.
  *
  * @param timestampMs the largest timestamp of the page, segment or spans that contain {@code offset}; 0 or above. A
  *     search for 501 uses the first entry whose {@code timestampMs} is at least 501.
@@ -32,7 +32,7 @@ import java.util.function.LongPredicate;
  * @param fromOffset the first offset for which the guarantee is valid
  */
 public record TimeIndexEntry(
-        long timestampMs, long offset, long previousMaxMs, long fromOffset, Optional<Places> places) {
+        long timestampMs, long offset, long previousMaxMs, long fromOffset, Optional<BatchLocations> locations) {
     private static final String PREFIX = "I";
     private static final char SEPARATOR = '#';
     private static final char AFTER_SEPARATOR = SEPARATOR + 1;
@@ -52,10 +52,10 @@ public record TimeIndexEntry(
      */
     public static Optional<TimeIndexEntry> of(SegmentOrPage part, long previousMaxMs, long fromOffset) {
         return part.firstOffsetAbove(previousMaxMs).map(offset -> {
-            Optional<Places> places = part instanceof BatchReferencePage page
-                    ? Optional.of(Places.InPage.of(page, offset))
+            Optional<BatchLocations> locations = part instanceof BatchReferencePage page
+                    ? Optional.of(BatchLocations.InPage.of(page, offset))
                     : Optional.empty();
-            return new TimeIndexEntry(part.maxTimestampMs(), offset, previousMaxMs, fromOffset, places);
+            return new TimeIndexEntry(part.maxTimestampMs(), offset, previousMaxMs, fromOffset, locations);
         });
     }
 
@@ -72,12 +72,12 @@ public record TimeIndexEntry(
                 .toList();
         List<TimeIndexEntry> entries = new ArrayList<>();
         for (long maxMs = previousMaxMs; !left.isEmpty(); ) {
-            Places.InSegment places = Places.InSegment.of(segment, left);
-            long timestampMs = places.last().maxTimestampMs();
+            BatchLocations.InSegment locations = BatchLocations.InSegment.of(segment, left);
+            long timestampMs = locations.last().maxTimestampMs();
             entries.add(
-                    new TimeIndexEntry(timestampMs, left.get(0).baseOffset(), maxMs, fromOffset, Optional.of(places)));
+                    new TimeIndexEntry(timestampMs, left.get(0).baseOffset(), maxMs, fromOffset, Optional.of(locations)));
             maxMs = timestampMs;
-            left = left.subList(places.spans().size(), left.size());
+            left = left.subList(locations.spans().size(), left.size());
         }
         return entries;
     }
@@ -151,13 +151,13 @@ public record TimeIndexEntry(
         return previousMaxMs < timestampMs && fromOffset <= logStartOffset;
     }
 
-    public TimeIndexEntry withoutPlaces() {
+    public TimeIndexEntry withoutLocations() {
         return new TimeIndexEntry(timestampMs, offset, previousMaxMs, fromOffset);
     }
 
     /** Returns whether this entry has batch locations in the segment's current object. */
-    public boolean hasPlacesIn(LogSegment segment) {
-        return places.filter(known -> known instanceof Places.InSegment spans
+    public boolean hasLocationsIn(LogSegment segment) {
+        return locations.filter(known -> known instanceof BatchLocations.InSegment spans
                         && spans.object().equals(segment.object()))
                 .isPresent();
     }
@@ -168,19 +168,19 @@ public record TimeIndexEntry(
      */
     public boolean isUsefulFrom(long logStartOffset) {
         return offset > logStartOffset
-                || places.filter(known -> lastOffsetOf(known) >= logStartOffset).isPresent();
+                || locations.filter(known -> lastOffsetOf(known) >= logStartOffset).isPresent();
     }
 
-    private long lastOffsetOf(Places known) {
+    private long lastOffsetOf(BatchLocations known) {
         return switch (known) {
-            case Places.InPage page -> offset + BatchReference.offsetCount(page.references()) - 1;
-            case Places.InSegment segment -> segment.last().lastOffset();
+            case BatchLocations.InPage page -> offset + BatchReference.offsetCount(page.references()) - 1;
+            case BatchLocations.InSegment segment -> segment.last().lastOffset();
         };
     }
 
     public Item encode() {
         ItemBuilder item = new ItemBuilder();
-        places.ifPresent(known -> Places.encode(known, item));
+        locations.ifPresent(known -> BatchLocations.encode(known, item));
         return item.set(OFFSET, ItemValue.of(offset))
                 .set(PREVIOUS_MAX, ItemValue.of(previousMaxMs))
                 .set(FROM_OFFSET, ItemValue.of(fromOffset))
@@ -208,7 +208,7 @@ public record TimeIndexEntry(
                 attributes.number(OFFSET),
                 attributes.number(PREVIOUS_MAX),
                 attributes.number(FROM_OFFSET),
-                Places.decode(attributes, isEnough));
+                BatchLocations.decode(attributes, isEnough));
     }
 
     private static String sortKey(long indexVersion, long timestampMs) {

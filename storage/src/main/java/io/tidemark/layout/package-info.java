@@ -4,7 +4,8 @@
  * <p>All items are in one DynamoDB table, and all large objects are in one S3 bucket. The key of an item has two parts:
  * partition key and sort key. Numbers in sort keys have 20 digits, so that the keys sort in the order of the numbers.
  * Each item contains its format version in the attribute {@code v}. It is the oldest layout that describes
- * the item ({@link io.tidemark.layout.ItemFormatVersion}). This release rejects items with a version that it does not know.
+ * the item ({@link io.tidemark.layout.ItemFormatVersion}). This release rejects items with a version that it does not
+ * know.
  *
  * <table>
  * <caption>Items ("same" means the partition key of the row above)</caption>
@@ -31,10 +32,11 @@
  * <tr><td>same</td><td>{@code I<version>#<timestamp>}</td><td>{@link io.tidemark.layout.TimeIndexEntry}</td></tr>
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
  * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.IdleProducerItem}</td></tr>
- * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.SwapItem}, before layout 5 {@link io.tidemark.layout.CompactionCursor}</td></tr>
- * <tr><td>same</td><td>{@code E}</td><td>{@link io.tidemark.layout.ErasureOrders}</td></tr>
+ * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.SwapItem}, before layout 5
+ * {@link io.tidemark.layout.CompactionCursor}</td></tr>
+ * <tr><td>same</td><td>{@code E}</td><td>{@link io.tidemark.layout.ErasureRequests}</td></tr>
  * <tr><td>same</td><td>{@code K}</td><td>{@link io.tidemark.layout.KeyFileList}</td></tr>
- * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.PlacesCursor}</td></tr>
+ * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.BatchLocationsCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
  * <tr><td>same</td><td>{@code Q#<group id>}</td><td>{@link io.tidemark.layout.ShareItem}</td></tr>
  * <tr><td>{@code Q#<topic id>}</td><td>group id</td><td>{@link io.tidemark.layout.QueueBoard}</td></tr>
@@ -63,8 +65,8 @@
  * batches, is in this object. A small object is stored as an item ({@link io.tidemark.layout.SmallObjectItem}).
  *
  * <p>The object {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log} contains many batches of one
- * partition, one after the other ({@link io.tidemark.layout.LogSegment}). If its key ends in {@code .log.zst}, it has them
- * as zstd frames ({@link io.tidemark.layout.Frames}).
+ * partition, one after the other ({@link io.tidemark.layout.LogSegment}). If its key ends in {@code .log.zst}, it has
+ * them as zstd frames ({@link io.tidemark.layout.Frames}).
  */
 @NullMarked
 package io.tidemark.layout;

@@ -4,8 +4,8 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.common.Sha256;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureOrders.Order;
+import io.tidemark.layout.ErasureRequests;
+import io.tidemark.layout.ErasureRequests.ErasureRequest;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.store.ItemStore;
@@ -25,7 +25,7 @@ public final class ErasedKeys {
     private final ItemStore items;
     private final TopicAndPartitionFinder partitions;
     private final PartitionFetcher fetcher;
-    private final LruCache<Tombstone, Bytes> hashes = new LruCache<>(2 * ErasureOrders.MAX_ORDERS);
+    private final LruCache<Tombstone, Bytes> hashes = new LruCache<>(2 * ErasureRequests.MAX_REQUESTS);
 
     private record Tombstone(TopicPartition partition, long offset, long timestampMs) {}
 
@@ -65,25 +65,25 @@ public final class ErasedKeys {
             return Map.of();
         }
         Map<Bytes, Long> keys = new HashMap<>();
-        for (Order order : ErasureOrders.read(items, found.value().id()).where(order -> order.offset() >= from)) {
-            Tombstone tombstone = new Tombstone(name, order.offset(), order.orderedMs());
-            hashes.get(tombstone).or(() -> fetchHash(name, order)).ifPresent(hash -> {
+        for (ErasureRequest request : ErasureRequests.read(items, found.value().id()).where(request -> request.offset() >= from)) {
+            Tombstone tombstone = new Tombstone(name, request.offset(), request.requestedMs());
+            hashes.get(tombstone).or(() -> fetchHash(name, request)).ifPresent(hash -> {
                 hashes.put(tombstone, hash);
-                keys.put(hash, order.offset());
+                keys.put(hash, request.offset());
             });
         }
         return keys;
     }
 
-    private Optional<Bytes> fetchHash(TopicPartition name, Order order) {
+    private Optional<Bytes> fetchHash(TopicPartition name, ErasureRequest request) {
         FetchResult result = fetcher.fetch(new FetchRequest(
-                name, order.offset(), 1, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty()));
+                name, request.offset(), 1, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty()));
         if (result instanceof FetchResult.FailedFetch failed) {
             throw new StoreUnavailableException(Effect.NONE, failed.details().message());
         }
         return result instanceof FetchedBatches fetched
                 ? fetched.batches().stream()
-                        .filter(order::names)
+                        .filter(request::names)
                         .flatMap(batch -> batch.records().stream())
                         .flatMap(tombstone -> tombstone.key().stream())
                         .map(key -> Sha256.of(key.asByteBuffer()))

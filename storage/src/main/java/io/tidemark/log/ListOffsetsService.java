@@ -3,10 +3,10 @@ package io.tidemark.log;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.log.OffsetFinder.Answer;
+import io.tidemark.log.OffsetFinder.Resolution;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
@@ -34,7 +34,7 @@ import java.util.function.Function;
 public final class ListOffsetsService {
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
-    private final Optional<TimeStepIndex> steps;
+    private final Optional<InMemoryTimeIndex> memoryIndex;
     private final Executor executor;
     private final Sleeper sleeper;
 
@@ -42,19 +42,19 @@ public final class ListOffsetsService {
     public ListOffsetsService(
             TopicAndPartitionFinder partitions,
             PartitionReader reader,
-            Optional<TimeStepIndex> steps,
+            Optional<InMemoryTimeIndex> memoryIndex,
             Executor executor,
             Sleeper sleeper) {
         this.partitions = partitions;
         this.reader = reader;
-        this.steps = steps;
+        this.memoryIndex = memoryIndex;
         this.executor = executor;
         this.sleeper = sleeper;
     }
 
     /** Returns one result for each requested partition, in request order. */
     public List<ResultOrError<OffsetLookupResult>> list(ListOffsetsRequest request) {
-        return list(request, duplicatesOf(request), Answer::result);
+        return list(request, duplicatesOf(request), Resolution::result);
     }
 
     /**
@@ -67,13 +67,13 @@ public final class ListOffsetsService {
         for (OffsetQuery entry : request.partitions()) {
             TopicPartition asked = entry.partition();
             topic = topic.filter(last -> last.name().equals(asked.topic())).or(() -> partitions.cached(asked.topic()));
-            Optional<Answer> answer = topic.filter(found -> found.hasPartition(asked.partition())
+            Optional<Resolution> resolution = topic.filter(found -> found.hasPartition(asked.partition())
                             && LeaderEpochValidator.check(entry.currentLeaderEpoch()) instanceof ResultOrError.Success)
-                    .flatMap(found -> fromSteps(request, entry, found.partition(asked.partition())));
-            if (answer.isEmpty()) {
+                    .flatMap(found -> fromMemory(request, entry, found.partition(asked.partition())));
+            if (resolution.isEmpty()) {
                 return Optional.empty();
             }
-            results.add(ResultOrError.of(answer.get().result()));
+            results.add(ResultOrError.of(resolution.get().result()));
         }
         return duplicatesOf(request).isEmpty() ? Optional.of(results) : Optional.empty();
     }
@@ -86,17 +86,17 @@ public final class ListOffsetsService {
                         all.stream().map(OffsetQuery::partition).toList());
     }
 
-    private Optional<Answer> fromSteps(ListOffsetsRequest request, OffsetQuery entry, PartitionId partition) {
+    private Optional<Resolution> fromMemory(ListOffsetsRequest request, OffsetQuery entry, PartitionId partition) {
         boolean readsCommitted = request.isolation() == IsolationLevel.READ_COMMITTED;
-        return steps.flatMap(index -> index.view(partition, entry.timestamp(), readsCommitted))
-                .flatMap(known -> OffsetFinder.fromSteps(known, entry.timestamp(), request.includeTimestamps()));
+        return memoryIndex.flatMap(index -> index.view(partition, entry.timestamp(), readsCommitted))
+                .flatMap(known -> OffsetFinder.fromMemory(known, entry.timestamp(), request.includeTimestamps()));
     }
 
     /**
      * Like {@link #list}, but returns a result for every entry, instead of rejecting a partition that is named twice.
      */
     public List<ResultOrError<OffsetLookupResult>> listAllowingDuplicates(ListOffsetsRequest request) {
-        return list(request, Set.of(), Answer::result);
+        return list(request, Set.of(), Resolution::result);
     }
 
     /**
@@ -104,22 +104,22 @@ public final class ListOffsetsService {
      * end of the log. Both come from one snapshot, so a record that is appended meanwhile is never skipped.
      */
     public List<ResultOrError<Long>> findOffsetsOrEnd(ListOffsetsRequest request) {
-        return list(request, Set.of(), Answer::offsetOrEnd);
+        return list(request, Set.of(), Resolution::offsetOrEnd);
     }
 
     private <T> List<ResultOrError<T>> list(
-            ListOffsetsRequest request, Set<TopicPartition> duplicates, Function<Answer, T> form) {
+            ListOffsetsRequest request, Set<TopicPartition> duplicates, Function<Resolution, T> form) {
         List<OffsetQuery> all = request.partitions();
         List<ResultOrError<T>> results = new ArrayList<>(all.size());
         for (int from = 0; from < all.size(); from += LookupRound.MAX_LOOKUPS) {
             List<OffsetQuery> entries = all.subList(from, Math.min(from + LookupRound.MAX_LOOKUPS, all.size()));
             List<ResultOrError<ResolvedPartition>> found = findPartitions(entries, duplicates);
-            List<ResultOrError<Answer>> answers = reader.sharingDownloads(
+            List<ResultOrError<Resolution>> responses = reader.sharingDownloads(
                     entries.size(),
                     sleeper,
                     shared -> new LookupRound(request, partitions, shared, executor)
-                            .answer(entries, found, (entry, partition) -> fromSteps(request, entry, partition)));
-            answers.forEach(answer -> results.add(answer.map(form)));
+                            .resolve(entries, found, (entry, partition) -> fromMemory(request, entry, partition)));
+            responses.forEach(resolution -> results.add(resolution.map(form)));
         }
         return results;
     }

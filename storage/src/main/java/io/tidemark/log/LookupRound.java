@@ -5,12 +5,12 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.log.OffsetFinder.Answer;
+import io.tidemark.log.OffsetFinder.Resolution;
 import io.tidemark.partition.FastPathFailures;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.Place;
+import io.tidemark.partition.BatchLocation;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.OffsetAndTimestamp;
@@ -61,8 +61,8 @@ final class LookupRound {
         final OffsetQuery query;
         final ResolvedPartition partition;
         Optional<OffsetFinder> finder = Optional.empty();
-        Optional<Place> place = Optional.empty();
-        Optional<ResultOrError<Answer>> result = Optional.empty();
+        Optional<BatchLocation> location = Optional.empty();
+        Optional<ResultOrError<Resolution>> result = Optional.empty();
 
         Lookup(OffsetQuery query, ResolvedPartition partition) {
             this.query = query;
@@ -93,10 +93,10 @@ final class LookupRound {
      * @param found for each entry, its partition or the reason why the entry is rejected
      * @param known returns an entry's result if that is available without a read
      */
-    List<ResultOrError<Answer>> answer(
+    List<ResultOrError<Resolution>> resolve(
             List<OffsetQuery> entries,
             List<ResultOrError<ResolvedPartition>> found,
-            BiFunction<OffsetQuery, PartitionId, Optional<Answer>> known) {
+            BiFunction<OffsetQuery, PartitionId, Optional<Resolution>> known) {
         List<ResultOrError<Lookup>> inOrder = new ArrayList<>(entries.size());
         for (OffsetQuery entry : entries) {
             inOrder.add(found.get(inOrder.size()).map(partition -> add(entry, partition)));
@@ -104,8 +104,8 @@ final class LookupRound {
         lookups.forEach(lookup ->
                 lookup.result = known.apply(lookup.query, lookup.partition.id()).map(ResultOrError::of));
         together(unanswered(lookup -> true), this::readHeads);
-        each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findPlace);
-        together(unanswered(lookup -> lookup.place.isPresent()), this::readPlaces);
+        each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findLocation);
+        together(unanswered(lookup -> lookup.location.isPresent()), this::readLocations);
         each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::searchInTime);
         unanswered(lookup -> true).forEach(this::search);
         return inOrder.stream()
@@ -128,15 +128,15 @@ final class LookupRound {
         }
     }
 
-    private static void findPlace(Lookup lookup) {
-        lookup.place = lookup.finder.flatMap(OffsetFinder::findPlace);
+    private static void findLocation(Lookup lookup) {
+        lookup.location = lookup.finder.flatMap(OffsetFinder::findLocation);
     }
 
-    private void readPlaces(List<Lookup> placed) {
+    private void readLocations(List<Lookup> located) {
         List<Optional<OffsetAndTimestamp>> matches = reader.matchesAt(
-                placed.stream().map(lookup -> lookup.place.orElseThrow()).toList(), executor);
-        for (int i = 0; i < placed.size(); i++) {
-            Lookup lookup = placed.get(i);
+                located.stream().map(lookup -> lookup.location.orElseThrow()).toList(), executor);
+        for (int i = 0; i < located.size(); i++) {
+            Lookup lookup = located.get(i);
             lookup.finder = Optional.of(lookup.finder.orElseThrow().withMatch(matches.get(i)));
         }
     }
@@ -151,12 +151,12 @@ final class LookupRound {
      * maintenance has moved the data.
      */
     private void search(Lookup lookup) {
-        Function<PartitionSnapshot, Answer> fromStart =
-                snapshot -> finder(lookup, snapshot).answer();
+        Function<PartitionSnapshot, Resolution> fromStart =
+                snapshot -> finder(lookup, snapshot).resolve();
         lookup.result = Optional.of(PartitionErrorConverter.guard(
                 lookup.query.partition(),
                 () -> lookup.finder
-                        .flatMap(finder -> PartitionReader.tryOnce(finder::answer))
+                        .flatMap(finder -> PartitionReader.tryOnce(finder::resolve))
                         .or(() -> reader.read(lookup.partition.id(), fromStart))
                         .map(ResultOrError::of)
                         .orElseGet(() -> ResultOrError.failure(partitions.missingHead(lookup.partition.topic())))));

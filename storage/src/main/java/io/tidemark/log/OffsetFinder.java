@@ -4,8 +4,8 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.partition.Place;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.BatchLocation;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.record.OffsetAndTimestamp;
 import java.util.Iterator;
 import java.util.List;
@@ -15,14 +15,14 @@ import java.util.Optional;
  * Finds the offset for one time, or one special offset, in one snapshot of a partition.
  *
  * @param timestamp a time, or one of the special values below
- * @param placed the first match, if its {@link Place} was read already
+ * @param located the first match, if its {@link BatchLocation} was read already
  */
 record OffsetFinder(
         PartitionSnapshot snapshot,
         long timestamp,
         IsolationLevel isolation,
         boolean includeTimestamps,
-        Optional<OffsetAndTimestamp> placed) {
+        Optional<OffsetAndTimestamp> located) {
 
     /**
      * Asks for the end of the log. This is the last stable offset for a READ_COMMITTED reader, and the high watermark
@@ -49,7 +49,7 @@ record OffsetFinder(
     static final int EARLIEST_PENDING_UPLOAD = -6;
 
     /** @param end the end of the log for this reader, in the snapshot that has given the result */
-    record Answer(OffsetLookupResult result, long end) {
+    record Resolution(OffsetLookupResult result, long end) {
         long offsetOrEnd() {
             return result.offset().orElse(end);
         }
@@ -71,36 +71,36 @@ record OffsetFinder(
                         + " (latest) to -6 (earliest pending upload).");
     }
 
-    /** Returns what {@link #answer} would, if the steps show it for certain. */
-    static Optional<Answer> fromSteps(TimeStepIndex.View known, long timestamp, boolean includeTimestamps) {
+    /** Returns what {@link #resolve} would, if the in-memory time index shows it for certain. */
+    static Optional<Resolution> fromMemory(InMemoryTimeIndex.View known, long timestamp, boolean includeTimestamps) {
         Optional<OffsetLookupResult> result = Optional.empty();
         if (known.match().isPresent() && known.match().get().offset() < known.end()) {
-            // No write can change this answer, unless it drops the step first.
+            // No write can change this answer, unless it drops the index entry first.
             result = known.match().map(match -> listed(match.offset(), Optional.of(match.timestampMs())));
         } else if (known.isCurrent() && timestamp >= 0 && (known.match().isPresent() || known.isAboveAll())) {
             result = Optional.of(OffsetLookupResult.NO_MATCH);
         } else if (known.isCurrent() && !includeTimestamps && (timestamp == LATEST || timestamp == EARLIEST)) {
             result = Optional.of(listed(timestamp == LATEST ? known.end() : known.low(), Optional.empty()));
         }
-        return result.map(found -> new Answer(found, known.end()));
+        return result.map(found -> new Resolution(found, known.end()));
     }
 
     OffsetFinder withMatch(Optional<OffsetAndTimestamp> match) {
         return new OffsetFinder(snapshot, timestamp, isolation, includeTimestamps, match);
     }
 
-    /** Returns whether {@link #answer} may have to read from the stores. */
+    /** Returns whether {@link #resolve} may have to read from the stores. */
     boolean needsReads() {
         if (searchesRecords()) {
-            return placed.filter(match -> match.offset() < end()).isEmpty();
+            return located.filter(match -> match.offset() < end()).isEmpty();
         }
         return includeTimestamps && (timestamp == LATEST || timestamp == EARLIEST);
     }
 
     /** Returns where the match must be, if the head or the time index says so. */
-    Optional<Place> findPlace() {
+    Optional<BatchLocation> findLocation() {
         long timestampMs = timestamp == MAX_TIMESTAMP ? snapshot.head().maxTimestampMs() : timestamp;
-        return searchesRecords() && timestampMs >= 0 ? Place.find(snapshot, timestampMs) : Optional.empty();
+        return searchesRecords() && timestampMs >= 0 ? BatchLocation.find(snapshot, timestampMs) : Optional.empty();
     }
 
     private boolean searchesRecords() {
@@ -108,13 +108,13 @@ record OffsetFinder(
                 || (timestamp >= 0 && timestamp <= snapshot.head().maxTimestampMs());
     }
 
-    Answer answer() {
-        return new Answer(find(), end());
+    Resolution resolve() {
+        return new Resolution(find(), end());
     }
 
     private OffsetLookupResult find() {
         if (timestamp >= 0) {
-            return visible(checked(placed.or(() -> new TimestampLookup(snapshot).atOrAfter(timestamp)), timestamp));
+            return visible(checked(located.or(() -> new TimestampLookup(snapshot).atOrAfter(timestamp)), timestamp));
         }
         long low = snapshot.logStartOffset();
         long merged = snapshot.mergedOffset();
@@ -123,7 +123,7 @@ record OffsetFinder(
             case EARLIEST -> listed(low, timestampAt(low));
             case MAX_TIMESTAMP -> {
                 long maxTimestampMs = snapshot.head().maxTimestampMs();
-                yield visible(checked(placed.or(() -> new TimestampLookup(snapshot).maximum()), maxTimestampMs));
+                yield visible(checked(located.or(() -> new TimestampLookup(snapshot).maximum()), maxTimestampMs));
             }
             case LATEST_TIERED -> merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
             case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());

@@ -104,7 +104,7 @@ public final class PartitionFetcher {
         return collector.apply(request).readFromTime(timestamp).orElseGet(() -> {
             // Only a lookup can be sure that nothing matches; see docs/internals/reads.md#design-decisions.
             long offset = new OffsetFinder(snapshot, timestamp, request.isolation(), false)
-                    .answer()
+                    .resolve()
                     .offsetOrEnd();
             return new FetchedFromTime(
                     offset, collector.apply(request.withOffset(offset)).read());

@@ -7,7 +7,7 @@ import io.tidemark.layout.PartitionHead;
  *
  * @param sizeBytes total size of all batches. Removed records stay in it until maintenance recounts it.
  * @param storedBytes how much space these batches take in the store, where segments can be compressed
- * @param hasErasures whether the partition has ever had an order to erase the history of a key
+ * @param hasErasures whether the partition has ever had an erasure request
  */
 public record PartitionOffsetsAndSize(PartitionOffsets offsets, long sizeBytes, long storedBytes, boolean hasErasures) {
     static PartitionOffsetsAndSize of(PartitionHead head) {

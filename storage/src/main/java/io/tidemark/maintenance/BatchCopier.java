@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.record.StoredBatch;
@@ -15,12 +15,12 @@ import java.util.function.LongPredicate;
 final class BatchCopier {
     private final ObjectStore objects;
     private final BatchLoader loader;
-    private final Lanes lanes;
+    private final ParallelLoop loop;
 
-    BatchCopier(ObjectStore objects, Lanes lanes) {
+    BatchCopier(ObjectStore objects, ParallelLoop loop) {
         this.objects = objects;
         this.loader = new BatchLoader(objects);
-        this.lanes = lanes;
+        this.loop = loop;
     }
 
     /**
@@ -41,7 +41,7 @@ final class BatchCopier {
             }
             try {
                 Function<List<BatchByteRange>, List<StoredBatch>> load = loaderOf(window);
-                lanes.forEach(window.drafts(), draft -> draft.copy(window.rangesOf(draft), load));
+                loop.forEach(window.drafts(), draft -> draft.copy(window.rangesOf(draft), load));
                 copiedBytes += window.batchBytes();
                 isEnding |= mustStop.test(copiedBytes);
             } catch (StoreUnavailableException e) {

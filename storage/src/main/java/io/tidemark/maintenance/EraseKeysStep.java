@@ -1,14 +1,14 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.common.Bytes;
-import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureOrders.Order;
-import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.ErasureRequests;
+import io.tidemark.layout.ErasureRequests.ErasureRequest;
+import io.tidemark.layout.ErasureRequests.State;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchByteRange;
@@ -37,21 +37,22 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Maintenance step that carries out the {@link ErasureOrders} of a partition. Thread-safe.
+ * Maintenance step that carries out the {@link ErasureRequests} of a partition. Thread-safe.
  *
- * <p><b>What must hold.</b> A record goes only if it lies before the tombstone of an order, and has exactly its key. Markers and
- * aborts stay, so each transaction keeps its outcome. The oldest records go first, so no key falls back to an earlier value.
+ * <p><b>What must hold.</b> A record goes only if it lies before the tombstone of a request, and has exactly its key.
+ * Markers and aborts stay, so each transaction keeps its outcome. The oldest records go first, so no key falls back to
+ * an earlier value.
  *
  * <p><b>The steps.</b>
  *
  * <ol>
- *   <li>An order waits until its tombstone is in a segment, and no transaction before it is open.
- *   <li>A pass reads the keys of its orders from their tombstones. It then swaps each segment that has one of them.
- *   <li>It notes in each order below which offset its key is gone. That stays true, so runs may overlap or come late.
- *   <li>After {@code delete.retention.ms}, a swap removes the tombstone. Only then does the order end.
+ *   <li>A request waits until its tombstone is in a segment, and no transaction before it is open.
+ *   <li>A pass reads the keys of its requests from their tombstones. It then swaps each segment that has one of them.
+ *   <li>It notes in each request below which offset its key is gone. That stays true, so runs may overlap or come late.
+ *   <li>After {@code delete.retention.ms}, a swap removes the tombstone. Only then does the request end.
  * </ol>
  *
- * @param overdue learns since when an order has waited, if the step could not advance it
+ * @param overdue learns since when a request has waited, if the step could not advance it
  */
 record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, Consumer<Instant> overdue)
         implements MaintenanceStep {
@@ -88,27 +89,27 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
         private final MaintenanceStepInput job;
         private final PartitionId partition;
         private final long low;
-        private ErasureOrders stored;
+        private ErasureRequests stored;
         private boolean hasSwapped;
 
         Work(MaintenanceStepInput job) {
             this.job = job;
             this.partition = job.partition();
             this.low = job.head().offsets().low();
-            this.stored = ErasureOrders.read(items, partition);
+            this.stored = ErasureRequests.read(items, partition);
         }
 
         MaintenanceStepResult next() {
-            List<Order> over =
-                    stored.where(order -> order.offset() < low || (order.state() == State.FAILED && isDue(order)));
+            List<ErasureRequest> over =
+                    stored.where(request -> request.offset() < low || (request.state() == State.FAILED && isDue(request)));
             if (!over.isEmpty()) {
                 return end(over);
             }
-            List<Order> expired = ready(State.ERASED);
+            List<ErasureRequest> expired = ready(State.ERASED);
             if (!expired.isEmpty()) {
                 return removeTombstones(expired);
             }
-            List<Order> pass = ready(stored.in(State.RUNNING).isEmpty() ? State.WAITING : State.RUNNING);
+            List<ErasureRequest> pass = ready(stored.in(State.RUNNING).isEmpty() ? State.WAITING : State.RUNNING);
             if (!pass.isEmpty()) {
                 return pass(pass);
             }
@@ -116,33 +117,33 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             return new MaintenanceStepResult.Idle(firstDue().map(due -> due.isBefore(soon) ? soon : due));
         }
 
-        private List<Order> ready(State state) {
+        private List<ErasureRequest> ready(State state) {
             long end = Math.min(job.head().offsets().merged(), job.head().lastStableOffset());
-            // The time of a running order only measures its lag.
-            return stored.where(order ->
-                    order.state() == state && order.offset() < end && (state == State.RUNNING || isDue(order)));
+            // The time of a running request only measures its lag.
+            return stored.where(request ->
+                    request.state() == state && request.offset() < end && (state == State.RUNNING || isDue(request)));
         }
 
-        private MaintenanceStepResult pass(List<Order> orders) {
+        private MaintenanceStepResult pass(List<ErasureRequest> requests) {
             long sinceMs = nowMs();
             SegmentSwapper swapper = SegmentSwapper.open(
                     items, objects, environment, partition, job.topic().config().segmentCompression());
             Map<Bytes, Long> keys = new HashMap<>();
-            List<Order> missing = readKeys(orders, keys);
+            List<ErasureRequest> missing = readKeys(requests, keys);
             if (!missing.isEmpty()) {
                 return giveUp(missing);
             }
-            // An earlier order for the same key still needs its tombstone, and removes it itself.
-            Set<Long> tombstones = stored.where(order -> order.state() != State.FAILED).stream()
-                    .map(Order::offset)
+            // An earlier request for the same key still needs its tombstone, and removes it itself.
+            Set<Long> tombstones = stored.where(request -> request.state() != State.FAILED).stream()
+                    .map(ErasureRequest::offset)
                     .collect(Collectors.toSet());
             CompactionRecordFilter filter = (offset, key, hasValue) ->
                     offset < key.map(bytes -> keys.getOrDefault(bytes, 0L)).orElse(0L)
                                     && (hasValue || !tombstones.contains(offset))
                             ? CompactionDecision.DROP
                             : CompactionDecision.KEEP;
-            long from = orders.stream().mapToLong(Order::next).min().orElseThrow();
-            LogIterator<LogSegment> segments = segments(Math.max(low, from), orders);
+            long from = requests.stream().mapToLong(ErasureRequest::next).min().orElseThrow();
+            LogIterator<LogSegment> segments = segments(Math.max(low, from), requests);
             for (long unnotedBytes = 0; segments.hasNext(); ) {
                 LogSegment segment = segments.next();
                 // The key of a marker has the bytes of a small integer.
@@ -158,7 +159,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
                 boolean isOver = nowMs >= job.end().toEpochMilli();
                 if (isOver || !segments.hasNext() || unnotedBytes >= BYTES_BETWEEN_NOTES) {
                     if (!update(old -> old.worked(fromMs, nowMs)
-                            .changing(orders, order -> order.cleanBelow(segment.lastOffset() + 1, nowMs)))) {
+                            .changing(requests, request -> request.cleanBelow(segment.lastOffset() + 1, nowMs)))) {
                         return OVERTAKEN;
                     }
                     unnotedBytes = 0;
@@ -171,14 +172,14 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             return done();
         }
 
-        /** Puts the offset of its last order at each key. Returns the orders whose tombstone is not there. */
-        private List<Order> readKeys(List<Order> orders, Map<Bytes, Long> keys) {
-            NavigableMap<Long, Order> unread = new TreeMap<>();
-            orders.forEach(order -> unread.put(order.offset(), order));
+        /** Puts the offset of its last request at each key. Returns the requests whose tombstone is not there. */
+        private List<ErasureRequest> readKeys(List<ErasureRequest> requests, Map<Bytes, Long> keys) {
+            NavigableMap<Long, ErasureRequest> unread = new TreeMap<>();
+            requests.forEach(request -> unread.put(request.offset(), request));
             Consumer<StoredBatch> read = batch -> {
-                Order order = unread.get(batch.baseOffset());
-                if (order != null
-                        && order.names(batch)
+                ErasureRequest request = unread.get(batch.baseOffset());
+                if (request != null
+                        && request.names(batch)
                         && batch.records().get(0).value().isEmpty()) {
                     BatchCompactor.readKeys(batch, (offset, key) -> {
                         key.ifPresent(bytes -> keys.put(Bytes.copyOf(bytes.asByteBuffer()), offset));
@@ -186,7 +187,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
                     });
                 }
             };
-            segments(orders.get(0).offset(), orders).forEachRemaining(segment -> {
+            segments(requests.get(0).offset(), requests).forEachRemaining(segment -> {
                 for (BatchByteRange block : BatchByteRange.of(partition, segment)) {
                     if (!unread.subMap(block.baseOffset(), block.lastOffset() + 1)
                             .isEmpty()) {
@@ -197,8 +198,11 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             return List.copyOf(unread.values());
         }
 
-        /** If a compaction has removed a tombstone, it has removed the earlier records too. Any other loss fails its order. */
-        private MaintenanceStepResult giveUp(List<Order> missing) {
+        /**
+         * If a compaction has removed a tombstone, it has removed the earlier records too. Any other loss fails its
+         * request.
+         */
+        private MaintenanceStepResult giveUp(List<ErasureRequest> missing) {
             // A compaction moves `cleaned` before it clears its cursor, so the head is read last.
             long compacted = Math.max(
                     SwapItem.read(items, partition)
@@ -210,12 +214,12 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             long nowMs = nowMs();
             if (!update(old -> old.changing(
                     missing,
-                    order -> order.offset() < compacted ? order.cleanBelow(compacted, nowMs) : order.failed(nowMs)))) {
+                    request -> request.offset() < compacted ? request.cleanBelow(compacted, nowMs) : request.failed(nowMs)))) {
                 return OVERTAKEN;
             }
             List<Long> failed = missing.stream()
-                    .filter(order -> stored.orders().contains(order.failed(nowMs)))
-                    .map(Order::offset)
+                    .filter(request -> stored.requests().contains(request.failed(nowMs)))
+                    .map(ErasureRequest::offset)
                     .toList();
             if (!failed.isEmpty()) {
                 throw new IllegalStateException(
@@ -226,16 +230,16 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
         }
 
         /** Handles those that share the segment of the first. */
-        private MaintenanceStepResult removeTombstones(List<Order> expired) {
+        private MaintenanceStepResult removeTombstones(List<ErasureRequest> expired) {
             SegmentSwapper swapper = SegmentSwapper.open(
                     items, objects, environment, partition, job.topic().config().segmentCompression());
             LogSegment segment = segments(expired.get(0).offset(), expired).next();
-            Map<Long, Order> inside = expired.stream()
-                    .filter(order -> order.offset() <= segment.lastOffset())
-                    .collect(Collectors.toMap(Order::offset, order -> order));
+            Map<Long, ErasureRequest> inside = expired.stream()
+                    .filter(request -> request.offset() <= segment.lastOffset())
+                    .collect(Collectors.toMap(ErasureRequest::offset, request -> request));
             boolean isRemoved = rewrite(swapper, segment, batch -> {
-                Order order = inside.get(batch.baseOffset());
-                return order != null && order.names(batch) ? Optional.empty() : Optional.of(batch);
+                ErasureRequest request = inside.get(batch.baseOffset());
+                return request != null && request.names(batch) ? Optional.empty() : Optional.of(batch);
             });
             return isRemoved && outdateKeyFiles(segment.lastOffset()) ? end(List.copyOf(inside.values())) : OVERTAKEN;
         }
@@ -255,9 +259,9 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
                             .isPresent();
         }
 
-        private MaintenanceStepResult end(List<Order> orders) {
-            Set<Long> offsets = orders.stream().map(Order::offset).collect(Collectors.toSet());
-            boolean isUpdated = update(old -> old.with(old.where(order -> !offsets.contains(order.offset()))));
+        private MaintenanceStepResult end(List<ErasureRequest> requests) {
+            Set<Long> offsets = requests.stream().map(ErasureRequest::offset).collect(Collectors.toSet());
+            boolean isUpdated = update(old -> old.with(old.where(request -> !offsets.contains(request.offset()))));
             return isUpdated ? done() : OVERTAKEN;
         }
 
@@ -271,22 +275,22 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             if (result.isPresent() && !hasSwapped) {
                 hasSwapped = true;
                 swapper.allowGaps();
-                // The places in the time index name the old objects. That only makes lookups slower.
-                items.delete(PlacesCursor.key(partition), List.of());
+                // The batch locations in the time index name the old objects. That only makes lookups slower.
+                items.delete(BatchLocationsCursor.key(partition), List.of());
             }
             return result.isEmpty() || swapper.swap(List.of(segment), result.get(), swapper.state());
         }
 
-        private boolean update(UnaryOperator<ErasureOrders> change) {
-            Optional<ErasureOrders> written = ErasureOrders.update(items, partition, environment, change);
+        private boolean update(UnaryOperator<ErasureRequests> change) {
+            Optional<ErasureRequests> written = ErasureRequests.update(items, partition, environment, change);
             stored = written.orElse(stored);
             return written.isPresent();
         }
 
-        /** Returns the segments from an offset on, up to that of the last order. */
-        private LogIterator<LogSegment> segments(long from, List<Order> orders) {
+        /** Returns the segments from an offset on, up to that of the last request. */
+        private LogIterator<LogSegment> segments(long from, List<ErasureRequest> requests) {
             return LogIterator.ofSegments(
-                    items, partition, from, orders.getLast().offset() + 1);
+                    items, partition, from, requests.getLast().offset() + 1);
         }
 
         private MaintenanceStepResult done() {
@@ -298,15 +302,15 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
         }
 
         Optional<Instant> firstDue() {
-            return stored.orders().stream().map(this::dueOf).min(Instant::compareTo);
+            return stored.requests().stream().map(this::dueOf).min(Instant::compareTo);
         }
 
-        private boolean isDue(Order order) {
-            return dueOf(order).toEpochMilli() <= nowMs();
+        private boolean isDue(ErasureRequest request) {
+            return dueOf(request).toEpochMilli() <= nowMs();
         }
 
-        private Instant dueOf(Order order) {
-            return stored.dueOf(order, job.topic().config().deleteRetention());
+        private Instant dueOf(ErasureRequest request) {
+            return stored.dueOf(request, job.topic().config().deleteRetention());
         }
 
         private long nowMs() {

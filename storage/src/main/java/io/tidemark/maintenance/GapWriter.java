@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -35,7 +35,7 @@ public record GapWriter(ObjectStore objects, ItemStore items, RuntimeEnvironment
         MergePagesStep merge =
                 new MergePagesStep(items, objects, environment, MaintenanceSettings.MAX.negated(), limits);
         Map<PartitionId, PartitionHead> first = heads.readAll(partitions);
-        new Lanes(environment.executor(), limits.parallel())
+        new ParallelLoop(environment.executor(), limits.parallel())
                 .forEach(
                         partitions,
                         partition -> Optional.ofNullable(first.get(partition))

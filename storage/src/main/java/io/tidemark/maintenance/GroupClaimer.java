@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.topic.PartitionId;
 import java.time.Instant;
@@ -29,7 +29,7 @@ final class GroupClaimer {
     private static final int CALLS_AT_ONCE = 8;
     private static final Logger LOG = LoggerFactory.getLogger(GroupClaimer.class);
 
-    private final Lanes lanes;
+    private final ParallelLoop loop;
     private final MaintenanceTimeLimits time;
     private final BiConsumer<QueuedPartition, RuntimeException> fail;
 
@@ -37,7 +37,7 @@ final class GroupClaimer {
     private boolean hasRivals;
 
     GroupClaimer(Executor executor, MaintenanceTimeLimits time, BiConsumer<QueuedPartition, RuntimeException> fail) {
-        this.lanes = new Lanes(executor, CALLS_AT_ONCE);
+        this.loop = new ParallelLoop(executor, CALLS_AT_ONCE);
         this.time = time;
         this.fail = fail;
     }
@@ -59,7 +59,7 @@ final class GroupClaimer {
         Set<PartitionId> claimed = ConcurrentHashMap.newKeySet();
         List<String> shards =
                 due.stream().map(entry -> entry.key().partitionKey()).distinct().toList();
-        new Lanes(executor, CALLS_AT_ONCE).forEach(shards, shard -> {
+        new ParallelLoop(executor, CALLS_AT_ONCE).forEach(shards, shard -> {
             try {
                 if (!time.isOverForPartitions()) {
                     claimed.addAll(queue.claimed(shard, time.start(), latestEnd));
@@ -105,7 +105,7 @@ final class GroupClaimer {
             }
         };
         claim.accept(group.get(0), hasRivals);
-        lanes.forEach(group.subList(1, group.size()), queued -> claim.accept(queued, false));
+        loop.forEach(group.subList(1, group.size()), queued -> claim.accept(queued, false));
         hasRivals |= isRefused.get();
         return group.stream().filter(own::contains).toList();
     }

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
@@ -237,11 +237,11 @@ final class JoinSegmentsStep implements MaintenanceStep {
             ItemKey key = LogSegment.key(job.partition(), state.followUp().unindexed());
             items.get(key).map(item -> LogSegment.decode(key, item)).ifPresent(segment -> {
                 TimeIndexEntryMerger entries = new TimeIndexEntryMerger(
-                        items, job.partition(), job.head(), segment, USUAL_INDEX_ENTRIES, Lanes.ONE);
+                        items, job.partition(), job.head(), segment, USUAL_INDEX_ENTRIES, ParallelLoop.ONE);
                 if (job.topic().config().isCompacted() || segment.beginOffset() < offsets.cleaned()) {
                     entries.mergeIntoOne();
                 } else {
-                    AddPlacesStep.addPlaces(job, segment, entries, new BatchLoader(objects));
+                    AddBatchLocationsStep.addLocations(job, segment, entries, new BatchLoader(objects));
                 }
                 if (segment.fromOffset() > segment.beginOffset()) {
                     new DeleteObsoletePagesAndSegmentsStep(items).removeAbortedTransactions(job.partition(), offsets);

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
@@ -327,14 +327,14 @@ public final class MaintenanceRunner {
                 heads,
                 topics,
                 steps(request, time, pause, report),
-                new Lanes(environment.executor(), settings.parallel()),
+                new ParallelLoop(environment.executor(), settings.parallel()),
                 new PartitionMaintenanceRunner.Rules(request.steps().isEmpty(), claimUntil, bytesBetweenSweeps),
                 time,
                 pause,
                 report);
     }
 
-    private PartitionSteps steps(
+    private MaintenanceSteps steps(
             MaintenanceRequest request, MaintenanceTimeLimits time, PauseWatch pause, MaintenanceReportBuilder report) {
         // The rate limiter wraps the deadline check, so the deadline is checked after any wait, right before the
         // request.
@@ -344,7 +344,7 @@ public final class MaintenanceRunner {
         ItemStore limited = stores.items();
         boolean isRebuildRequested =
                 !request.topics().isEmpty() && request.steps().contains(MaintenanceStepName.REBUILD_INDEX);
-        return new PartitionSteps(
+        return new MaintenanceSteps(
                         List.of(
                                 new SealTailStep(
                                         new TailSealer(new PartitionHeadStore(limited), environment.executor()),
@@ -373,7 +373,7 @@ public final class MaintenanceRunner {
                                         request.steps().contains(MaintenanceStepName.INDEX_KEYS),
                                         pause::isPaused),
                                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
-                                new AddPlacesStep(
+                                new AddBatchLocationsStep(
                                         limited,
                                         stores.objects(),
                                         time,

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -35,8 +35,8 @@ final class MergePagesStep {
     private final RuntimeEnvironment environment;
     private final Duration maxAge;
     private final MergeLimits limits;
-    private final Lanes lanes;
-    private final Lanes deleting;
+    private final ParallelLoop loop;
+    private final ParallelLoop deleting;
 
     /** @param maxAge pages of this age are merged even if they are too small to fill a segment */
     MergePagesStep(
@@ -46,8 +46,8 @@ final class MergePagesStep {
         this.environment = environment;
         this.maxAge = maxAge;
         this.limits = limits;
-        this.lanes = new Lanes(environment.executor(), limits.parallel());
-        this.deleting = objects.isLocal() ? Lanes.ONE : new Lanes(environment.executor(), DELETES_AT_ONCE);
+        this.loop = new ParallelLoop(environment.executor(), limits.parallel());
+        this.deleting = objects.isLocal() ? ParallelLoop.ONE : new ParallelLoop(environment.executor(), DELETES_AT_ONCE);
     }
 
     /** The result for each partition, and the number of bytes that were copied for all of them. */
@@ -151,12 +151,12 @@ final class MergePagesStep {
         private void write(List<SegmentDraft> drafts) {
             MaintenanceStepInput first = drafts.get(0).plan().job();
             try {
-                copiedBytes += new BatchCopier(objects, lanes)
+                copiedBytes += new BatchCopier(objects, loop)
                         .copy(
                                 drafts,
                                 Math.min(limits.windowBytes(), enoughBytes),
                                 bytes -> bytes >= enoughBytes || isOver(first));
-                lanes.forEach(drafts, draft -> attempt(draft.plan(), () -> complete(draft)));
+                loop.forEach(drafts, draft -> attempt(draft.plan(), () -> complete(draft)));
             } finally {
                 drafts.forEach(SegmentDraft::close);
             }
@@ -204,7 +204,7 @@ final class MergePagesStep {
                 new TimeIndexEntryMerger(items, job.partition(), head.get(), segment, merged.size(), deleting);
         // Batch locations are not stored for a compacted topic, because each compaction would invalidate them.
         if (spans.isPresent() && !job.topic().config().isCompacted()) {
-            entries.mergeWithPlaces(spans.get());
+            entries.mergeWithLocations(spans.get());
         } else {
             entries.mergeIntoOne();
         }

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link PartitionSteps} for queued partitions, in groups of neighbouring partitions. If a step fails or does
- * not finish, the partition stays in the queue for a retry, and the other partitions continue. One instance per
+ * Runs the {@link MaintenanceSteps} for queued partitions, in groups of neighbouring partitions. If a step fails or
+ * does not finish, the partition stays in the queue for a retry, and the other partitions continue. One instance per
  * maintenance run.
  */
 final class PartitionMaintenanceRunner {
@@ -40,8 +40,8 @@ final class PartitionMaintenanceRunner {
 
     private final PartitionHeadStore heads;
     private final TopicCache topics;
-    private final PartitionSteps steps;
-    private final Lanes lanes;
+    private final MaintenanceSteps steps;
+    private final ParallelLoop loop;
     private final Rules rules;
     private final GroupClaimer claimer;
     private final MaintenanceTimeLimits time;
@@ -66,8 +66,8 @@ final class PartitionMaintenanceRunner {
     PartitionMaintenanceRunner(
             PartitionHeadStore heads,
             TopicCache topics,
-            PartitionSteps steps,
-            Lanes lanes,
+            MaintenanceSteps steps,
+            ParallelLoop loop,
             Rules rules,
             MaintenanceTimeLimits time,
             PauseWatch pause,
@@ -75,9 +75,9 @@ final class PartitionMaintenanceRunner {
         this.heads = heads;
         this.topics = topics;
         this.steps = steps;
-        this.lanes = lanes;
+        this.loop = loop;
         this.rules = rules;
-        this.claimer = new GroupClaimer(lanes.executor(), time, this::fail);
+        this.claimer = new GroupClaimer(loop.executor(), time, this::fail);
         this.time = time;
         this.pause = pause;
         this.report = report;
@@ -114,14 +114,14 @@ final class PartitionMaintenanceRunner {
     /** Returns the partitions whose merge has paused for a sweep. */
     private List<QueuedPartition> runGroup(List<QueuedPartition> group, long bytesUntilPause) {
         Map<PartitionId, PartitionVisit> begun = new ConcurrentHashMap<>();
-        lanes.forEach(group, queued -> begin(queued).ifPresent(visit -> begun.put(queued.id(), visit)));
+        loop.forEach(group, queued -> begin(queued).ifPresent(visit -> begun.put(queued.id(), visit)));
         List<PartitionVisit> visits = new ArrayList<>();
         group.forEach(queued -> Optional.ofNullable(begun.get(queued.id())).ifPresent(visits::add));
         List<PartitionVisit> paused = steps.merge()
                 .map(merge -> merge(merge, visits, bytesUntilPause))
                 .orElse(List.of());
         visits.removeAll(paused);
-        lanes.forEach(visits, this::finish);
+        loop.forEach(visits, this::finish);
         return paused.stream().map(PartitionVisit::queued).toList();
     }
 

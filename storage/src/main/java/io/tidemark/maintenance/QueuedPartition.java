@@ -66,7 +66,7 @@ final class QueuedPartition {
         for (int to = others.size(); to > 0; to -= size) {
             groups.add(others.subList(Math.max(0, to - size), to));
         }
-        // The last member counts. Otherwise a slow partition would keep its place through its neighbours.
+        // The last member counts. Otherwise a slow partition would keep its position through its neighbours.
         groups.sort(Comparator.<List<QueuedPartition>, Instant>comparing(
                         group -> group.getLast().oldest.at())
                 .thenComparing(group -> group.get(0).oldest, ORDER));
@@ -107,7 +107,7 @@ final class QueuedPartition {
         return true;
     }
 
-    /** Gives a claimed partition its old place in the queue. */
+    /** Gives a claimed partition its old position in the queue. */
     void release() {
         if (isClaimed) {
             queue.replace(entries.subList(0, 1), Optional.of(oldest));

@@ -1,6 +1,6 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
@@ -33,7 +33,7 @@ final class TimeIndexEntryMerger {
     private final PartitionId partition;
     private final PartitionHead head;
     private final LogSegment segment;
-    private final Lanes deleting;
+    private final ParallelLoop deleting;
 
     /** The entries that point into the segment, lowest timestamp first. */
     private final List<TimeIndexEntry> entries;
@@ -50,7 +50,7 @@ final class TimeIndexEntryMerger {
             PartitionHead head,
             LogSegment segment,
             int expectedEntries,
-            Lanes deleting) {
+            ParallelLoop deleting) {
         this.deleting = deleting;
         this.items = items;
         this.partition = partition;
@@ -63,12 +63,12 @@ final class TimeIndexEntryMerger {
                 hasLostRecords ? readEntriesByOffset() : readEntries(Math.min(expectedEntries + 1, ENTRIES_PER_QUERY));
     }
 
-    /** Returns whether lookups in the segment would gain from {@link #mergeWithPlaces}. */
-    boolean lacksPlaces() {
+    /** Returns whether lookups in the segment would gain from {@link #mergeWithLocations}. */
+    boolean lacksLocations() {
         if (entries.isEmpty()) {
             return isFirstSegment() && segment.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP;
         }
-        return !entries.stream().allMatch(entry -> entry.hasPlacesIn(segment));
+        return !entries.stream().allMatch(entry -> entry.hasLocationsIn(segment));
     }
 
     /**
@@ -76,20 +76,20 @@ final class TimeIndexEntryMerger {
      *
      * @param spans the spans of the segment's object that raise its largest timestamp
      */
-    void mergeWithPlaces(List<Span> spans) {
-        List<TimeIndexEntry> placed;
+    void mergeWithLocations(List<Span> spans) {
+        List<TimeIndexEntry> located;
         if (isFirstSegment()) {
             // Nothing lies before it. Its own entry may be gone: earlier releases delete the entry at the log start.
-            placed = TimeIndexEntry.ofSpans(
+            located = TimeIndexEntry.ofSpans(
                     segment, spans, SegmentOrPage.NO_TIMESTAMP, Math.max(segment.firstOffset(), segment.fromOffset()));
         } else if (entries.isEmpty()) {
             return;
         } else {
             TimeIndexEntry lowest = lowest();
-            placed = TimeIndexEntry.ofSpans(segment, spans, lowest.previousMaxMs(), lowest.fromOffset());
+            located = TimeIndexEntry.ofSpans(segment, spans, lowest.previousMaxMs(), lowest.fromOffset());
         }
         Set<Long> replaced = new HashSet<>();
-        for (TimeIndexEntry entry : placed) {
+        for (TimeIndexEntry entry : located) {
             items.put(key(entry), entry.encode(), List.of());
             replaced.add(entry.timestampMs());
         }
@@ -101,8 +101,8 @@ final class TimeIndexEntryMerger {
     }
 
     /**
-     * Replaces the entries with a single one without places. It gets their largest timestamp and their lowest offset.
-     * With a higher offset, lookups could skip matching records.
+     * Replaces the entries with a single one without batch locations. It gets their largest timestamp and their lowest
+     * offset. With a higher offset, lookups could skip matching records.
      */
     void mergeIntoOne() {
         if (entries.size() < 2) {

@@ -100,7 +100,7 @@ public final class EarlyDownloads implements AutoCloseable {
     }
 
     /** Returns how much the next download may take. A reader leaves as much for others as it holds. */
-    public long roomBytes() {
+    public long freeBytes() {
         long bytes = isOn ? (WorkMemory.PROCESS.spareBytes() - heldBytes.get()) / 2 : 0;
         return bytes < SMALL_GET_BYTES ? 0 : Math.min(bytes, MAX_BYTES);
     }
@@ -170,7 +170,7 @@ public final class EarlyDownloads implements AutoCloseable {
     /** Takes the memory for as many of the first missing ranges as there is room for, and returns these. */
     private List<ObjectRange> reserve(List<ObjectRange> ranges) {
         List<ObjectRange> fitting = new ArrayList<>();
-        long left = roomBytes();
+        long left = freeBytes();
         for (ObjectRange range : lacking(ranges)) {
             left -= memoryFor(range.length());
             if (left >= 0) {
@@ -209,7 +209,7 @@ public final class EarlyDownloads implements AutoCloseable {
             public T next() {
                 if (hasNext() && next.isEmpty()) {
                     // The other half is for the last element, which crosses this limit.
-                    long left = roomBytes() / 2;
+                    long left = freeBytes() / 2;
                     while (left > 0 && elements.hasNext()) {
                         T element = elements.next();
                         List<ObjectRange> added = rangesOf.apply(element);

@@ -93,8 +93,8 @@ public final class PartitionReader {
      * Reads up to {@link ItemStore#MAX_KEYS} batch locations together. Returns the first match for each, or empty if a
      * search is needed to find it. Throws if one of them cannot be read.
      */
-    public List<Optional<OffsetAndTimestamp>> matchesAt(List<Place> places, Executor executor) {
-        return new PlaceReader(heads.items(), loader, executor).matchesAt(places);
+    public List<Optional<OffsetAndTimestamp>> matchesAt(List<BatchLocation> locations, Executor executor) {
+        return new BatchLocationReader(heads.items(), loader, executor).matchesAt(locations);
     }
 
     /**

@@ -38,8 +38,8 @@ public final class PartitionSnapshot {
     private final BatchLoader loader;
 
     /**
-     * The last query of the time index. It is cached, so that a search does not repeat it when the {@link Place} had no
-     * match.
+     * The last query of the time index. It is cached, so that a search does not repeat it when the
+     * {@link BatchLocation} had no match.
      */
     private Optional<IndexQuery> lastIndexQuery = Optional.empty();
 

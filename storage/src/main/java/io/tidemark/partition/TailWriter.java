@@ -46,7 +46,7 @@ public final class TailWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
 
     private final PartitionHeadStore heads;
-    private final Optional<TimeStepIndex> steps;
+    private final Optional<InMemoryTimeIndex> memoryIndex;
     private final TailSealer sealer;
     private final Function<TopicName, Optional<TailKeyReader>> keysOf;
     private final IdleProducerStore offloadedProducers;
@@ -70,8 +70,8 @@ public final class TailWriter {
             boolean sealsInBackground,
             Function<TopicName, Optional<Topic>> knownTopics,
             Optional<TailKeyReader> keys,
-            Optional<TimeStepIndex> steps) {
-        this.steps = steps;
+            Optional<InMemoryTimeIndex> memoryIndex) {
+        this.memoryIndex = memoryIndex;
         this.keysOf = topic -> knownTopics
                 .apply(topic)
                 .filter(known -> known.config().hasKeyIndex())
@@ -88,8 +88,8 @@ public final class TailWriter {
         return heads;
     }
 
-    public Optional<TimeStepIndex> steps() {
-        return steps;
+    public Optional<InMemoryTimeIndex> memoryIndex() {
+        return memoryIndex;
     }
 
     public IdleProducerStore offloadedProducers() {

@@ -33,7 +33,7 @@ final class AppendPlan {
 
     private final CachedHead seen;
     private final int minute;
-    private final int room;
+    private final int capacity;
     private final int maxPerProducer;
     private final List<PendingBatch> batches = new ArrayList<>();
     private final List<BatchReference.InObject> references = new ArrayList<>();
@@ -70,7 +70,7 @@ final class AppendPlan {
         this.minute = ProducerState.minuteOf(now);
         this.maxPerProducer = maxPerProducer;
         int freeInTail = AppendDecision.MAX_TAIL_LENGTH - seen.head().tail().size();
-        this.room = Math.min(freeInTail, MAX_ENTRIES);
+        this.capacity = Math.min(freeInTail, MAX_ENTRIES);
     }
 
     List<PendingBatch> batches() {
@@ -94,7 +94,7 @@ final class AppendPlan {
         boolean isNewProducer =
                 batch.content().producer().isPresent() && newestOf(batch).isEmpty();
         return mustStayAlone
-                || (references.size() == room && joinedToLastRun(batch).isEmpty())
+                || (references.size() == capacity && joinedToLastRun(batch).isEmpty())
                 || (isNewProducer && producers.size() == MAX_ENTRIES);
     }
 

@@ -33,7 +33,7 @@ public final class AvoidableWrites {
         this.clock = clock;
     }
 
-    /** Notes a flush that a ceiling could have delayed. */
+    /** Notes a flush that a cap could have delayed. */
     synchronized void flushed(List<PendingBatch> batches) {
         if (intervalMs == 0) {
             return;

@@ -77,7 +77,7 @@ public final class BatchProduceService {
         this.valueChecks = valueChecks;
         this.partitions = partitions;
         this.validator = new BatchValidator(
-                ProduceLimits.MAX_APPENDED_INFLATED_BYTES, tails.steps().isPresent());
+                ProduceLimits.MAX_APPENDED_INFLATED_BYTES, tails.memoryIndex().isPresent());
         this.pipeline = new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment);
         this.queue = new FlushQueue(pipeline, failed, tails.heads(), objects.isLocal(), environment);
         this.partitionAdder = partitionAdder;

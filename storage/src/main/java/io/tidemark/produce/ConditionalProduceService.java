@@ -87,7 +87,7 @@ public final class ConditionalProduceService {
         if (isOther(topic, condition)) {
             return new OtherTopic();
         }
-        Optional<String> fault = faultOfPlace(request, condition, topic);
+        Optional<String> fault = faultOfPosition(request, condition, topic);
         if (fault.isPresent()) {
             return partitionOfEarlierTry(request, topic)
                     .map(partition -> append(request, topic, partition, NO_OFFSET, Set.of(), searched))
@@ -109,7 +109,7 @@ public final class ConditionalProduceService {
      * Says why the request has no certain partition and offset. A request that passes goes to the same partition each
      * time that it passes, also if partitions are added between its tries. So it cannot be stored twice.
      */
-    private static Optional<String> faultOfPlace(ProduceRecordsRequest request, WriteCondition condition, Topic topic) {
+    private static Optional<String> faultOfPosition(ProduceRecordsRequest request, WriteCondition condition, Topic topic) {
         int count = topic.partitionCount();
         if (count > 1 && request.hasRecordWithoutKeyOrPartition()) {
             return Optional.of("A record with a condition needs a key or a partition, because the topic has " + count

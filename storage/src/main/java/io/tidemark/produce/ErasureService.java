@@ -5,9 +5,9 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ErasureLink;
-import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureOrders.Order;
-import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.ErasureRequests;
+import io.tidemark.layout.ErasureRequests.ErasureRequest;
+import io.tidemark.layout.ErasureRequests.State;
 import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.ErasureRecord.Scope;
 import io.tidemark.layout.PartitionHead;
@@ -44,7 +44,7 @@ public record ErasureService(
     private static final int MAX_ATTEMPTS = 10;
 
     /**
-     * The orders of a partition that have not ended.
+     * The erasure requests of a partition that have not ended.
      *
      * @param erasing how many may still have records to remove
      * @param tombstones how many have only their tombstone left
@@ -104,7 +104,7 @@ public record ErasureService(
 
     private ResultOrError<Long> request(
             ResolvedPartition found, TopicPartition partition, Bytes key, RequestDeadline deadline) {
-        if (ErasureOrders.read(heads.items(), found.id()).orders().size() >= ErasureOrders.MAX_ORDERS) {
+        if (ErasureRequests.read(heads.items(), found.id()).requests().size() >= ErasureRequests.MAX_REQUESTS) {
             return full();
         }
         NewRecord tombstone =
@@ -114,33 +114,35 @@ public record ErasureService(
                 List.of(new ProduceRecordsRequest.RecordWithPartition(Optional.of(partition.partition()), tombstone)),
                 Optional.empty(),
                 Optional.empty());
-        // A new topic of the same name must not get the tombstone, because the order goes to this one.
+        // A new topic of the same name must not get the tombstone, because the request goes to this one.
         return records.produce(request.within(deadline), found.topic(), RecordProduceService.OnInvalid.APPEND_OTHERS)
                 .get(0)
                 .then(stored -> announceAndStore(
-                        found, new Order(stored.offset(), stored.timestampMs(), 0, stored.timestampMs())));
+                        found, new ErasureRequest(stored.offset(), stored.timestampMs(), 0, stored.timestampMs())));
     }
 
-    /** The head comes first: maintenance reads the orders, and the sweep deletes early, only if it has {@code erased}. */
-    private ResultOrError<Long> announceAndStore(ResolvedPartition found, Order order) {
-        return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> raiseErased(found, order.offset() + 1))
+    /**
+     * The head comes first: maintenance reads the requests, and the sweep deletes early, only if it has {@code erased}.
+     */
+    private ResultOrError<Long> announceAndStore(ResolvedPartition found, ErasureRequest request) {
+        return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> raiseErased(found, request.offset() + 1))
                 .orElseGet(ErasureService::contested)
-                .then(raised -> store(found, order));
+                .then(raised -> store(found, request));
     }
 
-    private ResultOrError<Long> store(ResolvedPartition found, Order order) {
+    private ResultOrError<Long> store(ResolvedPartition found, ErasureRequest request) {
         PartitionId id = found.id();
-        Optional<ErasureOrders> stored = ErasureOrders.update(heads.items(), id, environment, old -> add(old, order));
+        Optional<ErasureRequests> stored = ErasureRequests.update(heads.items(), id, environment, old -> add(old, request));
         if (stored.isEmpty()) {
             return contested();
         }
-        if (!stored.get().orders().contains(order)) {
+        if (!stored.get().requests().contains(request)) {
             return full();
         }
         PartitionMaintenanceTask due = PartitionMaintenanceTask.exactly(
                 found.topic().name(), id, environment.clock().instant());
         heads.items().put(due.key(), due.encode(), List.of());
-        return ResultOrError.of(order.offset());
+        return ResultOrError.of(request.offset());
     }
 
     /** Returns empty after a conflict. */
@@ -161,22 +163,22 @@ public record ErasureService(
                         + " other requests kept changing the partition. Send the request again.");
     }
 
-    private static ErasureOrders add(ErasureOrders old, Order order) {
-        return old.with(Stream.concat(old.where(other -> other.offset() != order.offset()).stream(), Stream.of(order))
-                .limit(ErasureOrders.MAX_ORDERS)
+    private static ErasureRequests add(ErasureRequests old, ErasureRequest request) {
+        return old.with(Stream.concat(old.where(other -> other.offset() != request.offset()).stream(), Stream.of(request))
+                .limit(ErasureRequests.MAX_REQUESTS)
                 .toList());
     }
 
     private static ResultOrError<Long> full() {
         return ResultOrError.failure(
                 KafkaError.POLICY_VIOLATION,
-                "The partition has " + ErasureOrders.MAX_ORDERS
+                "The partition has " + ErasureRequests.MAX_REQUESTS
                         + " unfinished erasures, which is the limit. An erasure finishes when"
                         + " delete.retention.ms has passed since its records were removed."
                         + " Wait for that, or lower delete.retention.ms.");
     }
 
-    /** Returns the status of those of these partitions that have orders. */
+    /** Returns the status of those of these partitions that have erasure requests. */
     public Map<Integer, Status> status(Topic topic, List<Integer> numbers, boolean withOffsets) {
         Map<Integer, Status> found = new HashMap<>();
         for (int from = 0; from < numbers.size(); from += ItemStore.MAX_KEYS) {
@@ -184,11 +186,11 @@ public record ErasureService(
                     .skip(from)
                     .limit(ItemStore.MAX_KEYS)
                     .map(topic::partition)
-                    .collect(Collectors.toMap(ErasureOrders::key, id -> id));
+                    .collect(Collectors.toMap(ErasureRequests::key, id -> id));
             heads.items().getAll(some.keySet()).forEach((key, item) -> {
                 PartitionId id = Objects.requireNonNull(some.get(key));
-                ErasureOrders stored = ErasureOrders.decode(id, item);
-                if (!stored.orders().isEmpty()) {
+                ErasureRequests stored = ErasureRequests.decode(id, item);
+                if (!stored.requests().isEmpty()) {
                     found.put(id.partition(), statusOf(stored, withOffsets));
                 }
             });
@@ -196,13 +198,13 @@ public record ErasureService(
         return found;
     }
 
-    private static Status statusOf(ErasureOrders stored, boolean withOffsets) {
-        List<Order> sound = stored.where(order -> order.state() != State.FAILED);
+    private static Status statusOf(ErasureRequests stored, boolean withOffsets) {
+        List<ErasureRequest> sound = stored.where(request -> request.state() != State.FAILED);
         return new Status(
-                stored.where(Order::needsPass).size(),
+                stored.where(ErasureRequest::needsPass).size(),
                 stored.in(State.ERASED).size(),
                 stored.in(State.FAILED).size(),
-                stored.orders().get(0).orderedMs(),
-                withOffsets ? Optional.of(sound.stream().map(Order::offset).toList()) : Optional.empty());
+                stored.requests().get(0).requestedMs(),
+                withOffsets ? Optional.of(sound.stream().map(ErasureRequest::offset).toList()) : Optional.empty());
     }
 }

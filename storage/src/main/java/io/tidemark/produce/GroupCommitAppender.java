@@ -6,7 +6,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
@@ -48,7 +48,7 @@ final class GroupCommitAppender {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommitAppender.class);
 
     private final PartitionHeadStore heads;
-    private final Optional<TimeStepIndex> steps;
+    private final Optional<InMemoryTimeIndex> memoryIndex;
     private final FullTailBackoff fullTail;
     private final UnknownAppendOutcomeChecker uncertainAppends;
     private final RuntimeEnvironment environment;
@@ -62,7 +62,7 @@ final class GroupCommitAppender {
 
     GroupCommitAppender(TailWriter tails, RuntimeEnvironment environment) {
         this.heads = tails.heads();
-        this.steps = tails.steps();
+        this.memoryIndex = tails.memoryIndex();
         this.fullTail = new FullTailBackoff(tails, environment);
         this.uncertainAppends = new UnknownAppendOutcomeChecker(heads, environment);
         this.environment = environment;
@@ -303,8 +303,8 @@ final class GroupCommitAppender {
             long offset = baseOffset;
             int added = plan.references().size();
             for (PendingBatch batch : plan.batches()) {
-                if (steps.isPresent()) {
-                    steps.get().appended(partition, offset, batch.content(), head);
+                if (memoryIndex.isPresent()) {
+                    memoryIndex.get().appended(partition, offset, batch.content(), head);
                 }
                 batch.appendedAt(offset, head);
                 end(batch, new Outcome.Appended(head, added));

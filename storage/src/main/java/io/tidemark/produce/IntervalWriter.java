@@ -39,7 +39,7 @@ public final class IntervalWriter {
     /** Without an interval, a client's requests wait at most this long for the others that it usually sends with them. */
     static final Duration GATHER_TIME = Duration.ofMillis(3);
 
-    /** A write of the group coordinator blocks the heartbeats of its groups. So a ceiling delays it only this long. */
+    /** A write of the group coordinator blocks the heartbeats of its groups. So a cap delays it only this long. */
     private static final Duration MAX_OWN_WAIT = Duration.ofSeconds(1);
 
     private static final int MAX_IDLE_CONNECTIONS = 2_000;
@@ -343,7 +343,7 @@ public final class IntervalWriter {
         return schedule.earlyRequests(cause);
     }
 
-    /** Returns the writes that a ceiling of 0 would have saved so far. */
+    /** Returns the writes that a cap of 0 would have saved so far. */
     public AvoidableWrites.Totals avoidableWrites() {
         return avoidable.totals();
     }

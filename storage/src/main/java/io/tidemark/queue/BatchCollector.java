@@ -4,7 +4,7 @@ import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.layout.Lease;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
-import io.tidemark.queue.BatchWindow.Batch;
+import io.tidemark.queue.ReadWindow.Batch;
 import io.tidemark.queue.Correction.Reason;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class BatchCollector {
         if (held.isEmpty()) {
             return;
         }
-        BatchWindow window = window(new OffsetRange(held.get(0), held.getLast() + 1), demand);
+        ReadWindow window = window(new OffsetRange(held.get(0), held.getLast() + 1), demand);
         failure = failure.or(window::failure);
         BitSet sent = new BitSet();
         long reached = window.passed().to();
@@ -68,7 +68,7 @@ final class BatchCollector {
         }
     }
 
-    private BatchWindow window(OffsetRange wanted, BatchDemand demand) {
+    private ReadWindow window(OffsetRange wanted, BatchDemand demand) {
         SharedPartition partition = changed.partition();
         return changed.ahead().hasPassed(wanted.from()) && changed.ahead().hasPassed(wanted.to() - 1)
                 ? changed.ahead()
@@ -80,7 +80,7 @@ final class BatchCollector {
                         demand.buffers());
     }
 
-    /** Returns the places in the lease of the held offsets that have a record in this batch. */
+    /** Returns the positions in the lease of the held offsets that have a record in this batch. */
     private static BitSet heldIn(Lease lease, Batch batch) {
         OffsetRange range = batch.offsets();
         BitSet held = new BitSet();

@@ -40,7 +40,7 @@ record BatchReader(PartitionFetcher fetcher, PartitionHeadStore heads, NewRecord
     }
 
     /** Reads at least one batch, and may stop before the end of the range. */
-    BatchWindow read(OpenQueue queue, int number, OffsetRange wanted, int maxBytes, IntFunction<ByteBuffer> buffers) {
+    ReadWindow read(OpenQueue queue, int number, OffsetRange wanted, int maxBytes, IntFunction<ByteBuffer> buffers) {
         FetchRequest request = new FetchRequest(
                 queue.topicPartition(number),
                 wanted.from(),
@@ -51,7 +51,7 @@ record BatchReader(PartitionFetcher fetcher, PartitionHeadStore heads, NewRecord
                 wanted.to() - wanted.from());
         ResolvedPartition found =
                 new ResolvedPartition(queue.topic(), queue.topic().partition(number));
-        return BatchWindow.of(
+        return ReadWindow.of(
                 wanted.from(), fetcher.fetch(request, found, watcher::recentHead, buffers), queue.isolation());
     }
 }

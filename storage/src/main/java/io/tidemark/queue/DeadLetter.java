@@ -17,7 +17,7 @@ import java.util.Optional;
  * A dead letter of a queue, as {@link DeadLetterWriter} has written it.
  *
  * @param partition where its record was, together with {@code offset}
- * @param timestampMs that of its record; that of the letter, if a release before 0.7.0 has written it
+ * @param timestampMs that of its record; that of the dead letter, if a release before 0.7.0 has written it
  */
 public record DeadLetter(StoredRecord stored, int partition, long offset, long timestampMs, int deliveries) {
     private static final String PREFIX = DeadLetterNames.QUEUE_HEADER_PREFIX;
@@ -25,8 +25,9 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
     private static final String MESSAGE = PREFIX + "message";
 
     /**
-     * Returns empty unless the record is a letter of this group's queue on this topic, and not on a deleted one with the same
-     * name. A letter from before 0.12.0 lacks the id of its topic, so the time when it was written decides.
+     * Returns empty unless the record is a dead letter of this group's queue on this topic, and not on a deleted one
+     * with the same name. A dead letter from before 0.12.0 lacks the id of its topic, so the time when it was written
+     * decides.
      */
     public static Optional<DeadLetter> of(Topic topic, GroupId group, StoredRecord record) {
         Map<String, String> headers = new HashMap<>();
@@ -49,13 +50,13 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
                             Long.parseLong(
                                     headers.getOrDefault(PREFIX + "timestamp", Long.toString(record.timestampMs()))),
                             Short.parseShort(headers.getOrDefault(DELIVERIES, ""))))
-                    .filter(letter -> letter.partition >= 0);
+                    .filter(deadLetter -> deadLetter.partition >= 0);
         } catch (NumberFormatException e) {
             return Optional.empty();
         }
     }
 
-    /** Returns the letter with the time of its record, and without the headers that were added. */
+    /** Returns the dead letter with the time of its record, and without the headers that were added. */
     public StoredRecord content() {
         List<RecordHeader> own = stored.headers().stream()
                 .filter(header -> !header.name().startsWith(PREFIX))
@@ -63,7 +64,7 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
         return new StoredRecord(stored.offset(), timestampMs, stored.key(), stored.value(), own);
     }
 
-    /** Returns false if the letter only names its record. A function would take it for a tombstone. */
+    /** Returns false if the dead letter only names its record. A function would take it for a tombstone. */
     public boolean hasContent() {
         return !content().equals(StoredRecord.withoutContent(stored.offset(), timestampMs));
     }
@@ -72,7 +73,7 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
         return new NewRecord(nowMs, stored.key(), stored.value(), stored.headers());
     }
 
-    /** Returns the letter that follows one more failed delivery. */
+    /** Returns the dead letter that follows one more failed delivery. */
     public NewRecord failedAgain(String reason, long nowMs) {
         List<RecordHeader> headers = new ArrayList<>(stored.headers());
         headers.removeIf(header -> List.of(DELIVERIES, MESSAGE).contains(header.name()));

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Appends the dead letters of a lease, with the headers of KIP-1191. Thread-safe.
  *
- * <p>An offset stays dead until its letter is appended. If that fails, the next taker of the lease tries again. So a
- * letter can be doubled, but it is lost only if its record is deleted first.
+ * <p>An offset stays dead until its dead letter is appended. If that fails, the next taker of the lease tries again. So
+ * a dead letter can be doubled, but it is lost only if its record is deleted first.
  */
 record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
     // A dead letter without a reason from its worker has the message that a Kafka broker would write.
@@ -40,17 +40,17 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
     /** A request copies this much of a lease. The rest waits for the next taker. */
     private static final int PAGE_BYTES = 4 << 20;
 
-    /** A batch of several letters fits into a topic with the default {@code max.message.bytes}. */
+    /** A batch of several dead letters fits into a topic with the default {@code max.message.bytes}. */
     private static final int BATCH_BYTES = 900_000;
 
-    /** More than the headers of a letter need, with the longest names of a topic and a group. */
-    private static final int LETTER_FRAME_BYTES = 1_000;
+    /** More than the headers of a dead letter need, with the longest names of a topic and a group. */
+    private static final int DEAD_LETTER_FRAME_BYTES = 1_000;
 
     private static final int HEADER_FRAME_BYTES = 10;
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
     /**
-     * Appends as many letters as it can, and returns the dead offsets that need none any more. Logs a failure.
+     * Appends as many dead letters as it can, and returns the dead offsets that need none any more. Logs a failure.
      *
      * @param acknowledgements those of the same request, which say why records have failed
      */
@@ -78,7 +78,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
                     batch.stream()
                             .collect(toMap(
                                     record -> record.record().offset(),
-                                    record -> letter(partition, lease, record, reasons))));
+                                    record -> deadLetter(partition, lease, record, reasons))));
             if (appended instanceof ResultOrError.Failure<?> failure) {
                 LOG.warn(
                         "cannot append dead letters, group={} topic={} reason={}",
@@ -112,30 +112,33 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
 
     private static List<List<RangeRecord>> batches(List<RangeRecord> records, LongFunction<Optional<String>> reasons) {
         List<List<RangeRecord>> batches = new ArrayList<>();
-        long room = 0;
+        long freeBytes = 0;
         for (RangeRecord record : records) {
             long sizeBytes = sizeOf(record.record())
                     + reasons.apply(record.record().offset())
                             .map(text -> Bytes.utf8(text).size())
                             .orElse(0);
-            if (sizeBytes > room) {
+            if (sizeBytes > freeBytes) {
                 batches.add(new ArrayList<>());
-                room = BATCH_BYTES;
+                freeBytes = BATCH_BYTES;
             }
             batches.getLast().add(record);
-            room -= sizeBytes;
+            freeBytes -= sizeBytes;
         }
         return batches;
     }
 
     private static long sizeOf(StoredRecord record) {
-        return LETTER_FRAME_BYTES
+        return DEAD_LETTER_FRAME_BYTES
                 + (long) HEADER_FRAME_BYTES * record.headers().size()
                 + new NewRecord(0, record.key(), record.value(), record.headers()).payloadBytes();
     }
 
-    /** A letter has the current time. With that of its record, retention could delete it at once. So that is a header. */
-    private NewRecord letter(
+    /**
+     * A dead letter has the current time. With that of its record, retention could delete it at once. So that is a
+     * header.
+     */
+    private NewRecord deadLetter(
             SharedPartition partition, Lease lease, RangeRecord found, LongFunction<Optional<String>> reasons) {
         OpenQueue queue = partition.queue();
         long offset = found.record().offset();

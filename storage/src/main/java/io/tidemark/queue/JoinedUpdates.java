@@ -67,7 +67,7 @@ final class JoinedUpdates {
     }
 
     /** @param ahead has the batches of the request's claim, unless another process has claimed first */
-    record Changed(SharedPartition partition, boolean isAcknowledged, List<LeaseToken> acquired, BatchWindow ahead) {}
+    record Changed(SharedPartition partition, boolean isAcknowledged, List<LeaseToken> acquired, ReadWindow ahead) {}
 
     private record Planned(boolean isAcknowledged, List<LeaseToken> acquired) {}
 
@@ -117,7 +117,7 @@ final class JoinedUpdates {
                 .filter(cached -> holdsAll(shares.plan(queue, cached, offsets), changes))
                 .orElseGet(() -> cache.remember(
                         partition, queues.partition(queue, partition.number()).share()));
-        BatchWindow ahead = readAhead(queue, partition, shares.plan(queue, seen, offsets), changes);
+        ReadWindow ahead = readAhead(queue, partition, shares.plan(queue, seen, offsets), changes);
 
         ShareStore.Updated<List<Planned>> updated;
         try {
@@ -148,18 +148,18 @@ final class JoinedUpdates {
                                 .allMatch(each -> plan.resultOf(each) == Acknowledgement.Result.APPLIED));
     }
 
-    private BatchWindow readAhead(OpenQueue queue, QueuePartition partition, SharePlan trial, List<Change> changes) {
+    private ReadWindow readAhead(OpenQueue queue, QueuePartition partition, SharePlan trial, List<Change> changes) {
         List<BatchDemand> demands =
                 changes.stream().flatMap(change -> change.demand().stream()).toList();
         if (demands.isEmpty()) {
-            return BatchWindow.NONE;
+            return ReadWindow.NONE;
         }
         plan(trial, changes, Optional.empty(), false);
         ShareUpdate update = trial.update();
         int claimed =
                 update.claims().stream().mapToInt(ShareUpdate.Claim::offsets).sum();
         return claimed == 0
-                ? BatchWindow.NONE
+                ? ReadWindow.NONE
                 : reader.read(
                         queue,
                         partition.number(),
@@ -170,7 +170,7 @@ final class JoinedUpdates {
 
     /** @param ahead empty in the trial */
     private static List<Planned> plan(
-            SharePlan plan, List<Change> changes, Optional<BatchWindow> ahead, boolean hadConflict) {
+            SharePlan plan, List<Change> changes, Optional<ReadWindow> ahead, boolean hadConflict) {
         // All acknowledgements come first. They make room for the claims, and free records for all requests.
         List<Boolean> acknowledged =
                 changes.stream().map(change -> settle(plan, change)).toList();
@@ -180,7 +180,7 @@ final class JoinedUpdates {
             List<LeaseToken> acquired = List.of();
             if (change.demand().isPresent()) {
                 if (hasRead) {
-                    plan.jumpOver(ahead.map(BatchWindow::emptyStart).orElse(OffsetRange.NONE));
+                    plan.jumpOver(ahead.map(ReadWindow::emptyStart).orElse(OffsetRange.NONE));
                 }
                 if (hadConflict) {
                     acquired = plan.acquire(
@@ -206,7 +206,7 @@ final class JoinedUpdates {
     }
 
     private static List<LeaseToken> acquireInOrder(
-            SharePlan plan, Change change, Optional<BatchWindow> ahead, boolean hasRead) {
+            SharePlan plan, Change change, Optional<ReadWindow> ahead, boolean hasRead) {
         BatchDemand demand = change.demand().orElseThrow();
         return plan.acquireInOrder(
                 demand.maxRecords(),

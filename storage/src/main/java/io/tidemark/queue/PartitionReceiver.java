@@ -36,8 +36,9 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
      *
      * @param partition after the last update
      * @param results one for each acknowledgement
-     * @param mayHaveMore whether the last round has acquired offsets and passed them all, so that another is worth a try
-     * @param deadLetters how many dead offsets need no letter any more
+     * @param mayHaveMore whether the last round has acquired offsets and passed them all, so that another is worth a
+     *     try
+     * @param deadLetters how many dead offsets need no dead letter any more
      * @param unstored the corrections whose update has failed
      * @param failure why acquired records could not be read
      */
@@ -86,7 +87,7 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
                 results,
                 exchange.records,
                 exchange.mayHaveMore,
-                exchange.letters,
+                exchange.deadLetterCount,
                 exchange.corrections,
                 exchange.failure);
     }
@@ -100,7 +101,7 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
         private SharedPartition partition;
         private OffsetRange empty = OffsetRange.NONE;
         private boolean mayHaveMore;
-        private long letters;
+        private long deadLetterCount;
         private Optional<KafkaErrorDetails> failure = Optional.empty();
 
         Exchange(SharedPartition partition, Optional<PageLimits> page, Acquirer acquirer, Duration lockTime) {
@@ -151,7 +152,7 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
                     .lease(token)
                     .map(lease -> deadLetters.write(partition, token, lease, acknowledgements))
                     .ifPresent(copied -> {
-                        letters += copied.size();
+                        deadLetterCount += copied.size();
                         note(token, Reason.COPIED, copied);
                     });
         }

@@ -145,11 +145,11 @@ public final class QueueAdmin {
                 return ResultOrError.of(after);
             }
             Group separate = withFirstQueuesChosen(before, after.withSeparateDeadLetters());
-            Optional<TopicName> letters = separate.deadLetterTopicOf(name.topic());
-            if (letters.isEmpty() || letters.equals(separate.config().deadLetterTopic())) {
+            Optional<TopicName> deadLetters = separate.deadLetterTopicOf(name.topic());
+            if (deadLetters.isEmpty() || deadLetters.equals(separate.config().deadLetterTopic())) {
                 return ResultOrError.of(separate);
             }
-            return checkWrite.apply(letters.get()).map(_ -> separate);
+            return checkWrite.apply(deadLetters.get()).map(_ -> separate);
         });
     }
 
@@ -224,29 +224,33 @@ public final class QueueAdmin {
         return after.withFirstQueues(hadDeadLetters ? earlier : List.of(earlier.getFirst()));
     }
 
-    private boolean sharesLetters(Group group, TopicName topic, TopicName letters) {
+    private boolean sharesDeadLetters(Group group, TopicName topic, TopicName deadLetters) {
         return group.queues().values().stream()
                 .filter(other -> !other.topic().equals(topic))
                 .anyMatch(other ->
-                        group.deadLetterTopicOf(other.topic()).equals(Optional.of(letters)) && hasTopic(other));
+                        group.deadLetterTopicOf(other.topic()).equals(Optional.of(deadLetters)) && hasTopic(other));
     }
 
-    /** Returns how many letters the queue has in its dead-letter topic; empty if that is unknown. Throws if the store fails. */
-    public Optional<Long> countLetters(QueueName name, TopicName letters) {
-        if (topics.topicNow(letters, List.of()) instanceof ResultOrError.Success<Topic> found
+    /**
+     * Returns how many dead letters the queue has in its dead-letter topic; empty if that is unknown. Throws if the
+     * store fails.
+     */
+    public Optional<Long> countDeadLetters(QueueName name, TopicName deadLetters) {
+        if (topics.topicNow(deadLetters, List.of()) instanceof ResultOrError.Success<Topic> found
                 && topics.topic(name.topic(), List.of()) instanceof ResultOrError.Success<Topic> source) {
-            boolean isShared = sharesLetters(groups.recent(name.group()), name.topic(), letters);
-            LetterCounter counter = new LetterCounter(source.value(), name.group(), isShared);
+            boolean isShared = sharesDeadLetters(groups.recent(name.group()), name.topic(), deadLetters);
+            DeadLetterCounter counter = new DeadLetterCounter(source.value(), name.group(), isShared);
             return heads.read(found.value().partition(0))
                     .flatMap(head -> counter.count(fetcher, found.value(), head.offsets()));
         }
-        // A topic that only a config names does not exist before its first letter.
+        // A topic that only a config names does not exist before its first dead letter.
         return Optional.of(0L);
     }
 
     /**
      * Creates the topic for the dead letters of a queue, so that a queue and an alarm can be put on it before the first
-     * letter. Throws if the store fails. A refusal, as while another request creates it, is left to that letter.
+     * dead letter. Throws if the store fails. A refusal, as while another request creates it, is left to that dead
+     * letter.
      */
     public void createDeadLetterTopic(QueueStatus queue) {
         queue.deadLetterTopic()

@@ -88,7 +88,7 @@ public final class QueueHandle {
     public static final class Settlement {
         private final Set<RecordLock> locks = new LinkedHashSet<>();
         private final List<Acknowledgement> acknowledgements = new ArrayList<>();
-        /** Also has the letters that a failed attempt has appended, so that the next does not double them. */
+        /** Also has the dead letters that a failed attempt has appended, so that the next does not double them. */
         private final List<Correction> corrections = new ArrayList<>();
 
         public void add(Acknowledgement acknowledgement) {
@@ -258,33 +258,33 @@ public final class QueueHandle {
      * repeated. In a partition that is gone or damaged, it does nothing.
      */
     public Losses settle(Settlement settlement) {
-        long letters = settlement.locks.stream()
+        long deadLetters = settlement.locks.stream()
                 .map(RecordLock::partition)
                 .distinct()
                 .mapToLong(number ->
                         in(number, partition -> settleIn(partition, settlement)).orElse(0L))
                 .sum();
-        return new Losses(0, letters);
+        return new Losses(0, deadLetters);
     }
 
     private long settleIn(SharedPartition seen, Settlement settlement) {
         List<Acknowledgement> own =
                 new Acknowledgements(settlement.acknowledgements, Optional.empty()).in(seen.number());
         SharedPartition partition = update(seen, plan -> settlement.corrections.forEach(plan::correct));
-        long letters = 0;
+        long deadLetters = 0;
         Outcome outcome;
         // One exchange copies only a page of dead letters.
         do {
             outcome = receiver.exchange(partition, own, Optional.empty(), Duration.ZERO);
             partition = outcome.partition();
-            letters += outcome.deadLetters();
+            deadLetters += outcome.deadLetters();
             settlement.corrections.addAll(outcome.unstored());
         } while (outcome.deadLetters() > 0 && outcome.unstored().isEmpty());
         update(partition, plan -> {
             settlement.corrections.forEach(plan::correct);
             settlement.locks.forEach(lock -> plan.leave(lock.token()));
         });
-        return letters;
+        return deadLetters;
     }
 
     /** Writes only if the steps change something. */

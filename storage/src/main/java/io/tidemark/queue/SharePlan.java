@@ -43,7 +43,7 @@ final class SharePlan {
     private static final int SPARE_LEASES = 10;
 
     /** After this time, the next taker tries a dead letter again that a worker has left. */
-    private static final Duration LETTER_RETRY = Duration.ofSeconds(30);
+    private static final Duration DEAD_LETTER_RETRY = Duration.ofSeconds(30);
 
     private final ShareItem item;
     private final OffsetRange log;
@@ -220,13 +220,13 @@ final class SharePlan {
         correct(new Correction(token, Correction.Reason.NOT_SENT, offsets(token, State.HELD)));
         if (!offsets(token, State.DEAD).isEmpty()) {
             Lease lease = lease(token);
-            store(token, lease.first(), Math.min(lease.deadlineMs(), nowMs + LETTER_RETRY.toMillis()), lease.marks());
+            store(token, lease.first(), Math.min(lease.deadlineMs(), nowMs + DEAD_LETTER_RETRY.toMillis()), lease.marks());
         }
     }
 
     /** Joins due leases that begin with a refused record, if the item is short of leases. Changes at most 30 leases. */
     void joinRefused(LongPredicate isRefused) {
-        for (int i = 0; i < SPARE_LEASES && !hasRoomForLeases(SPARE_LEASES); i++) {
+        for (int i = 0; i < SPARE_LEASES && !hasCapacityForLeases(SPARE_LEASES); i++) {
             gapToJoin(isRefused).ifPresent(gap -> {
                 List<Mark> marks = new ArrayList<>(lease(gap.left()).marks());
                 marks.addAll(Collections.nCopies(gap.size(), Mark.DONE));
@@ -277,10 +277,10 @@ final class SharePlan {
     /** Takes one record of the oldest lease that does not begin with a refused one. Without such a lease, it claims. */
     List<LeaseToken> acquireAround(LongPredicate isRefused, int wanted, Duration lockTime) {
         // Without room for a split, the rest of a lease would stay behind its first record. A running call makes room.
-        boolean waitsForRoom =
-                !hasRoomForLeases(1) && leases.values().stream().anyMatch(lease -> !isDue(lease) && lease.isBusy());
+        boolean waitsForCapacity =
+                !hasCapacityForLeases(1) && leases.values().stream().anyMatch(lease -> !isDue(lease) && lease.isBusy());
         Optional<LeaseToken> oldest = due().stream()
-                .filter(token -> !waitsForRoom && !isRefused.test(lease(token).first()))
+                .filter(token -> !waitsForCapacity && !isRefused.test(lease(token).first()))
                 .min(Comparator.comparingLong(token -> lease(token).first()));
         if (oldest.isPresent()) {
             return acquire(oldest, 1, lockTime, (from, left) -> 0);
@@ -298,10 +298,10 @@ final class SharePlan {
             tokens.add(token);
         }
         int asked = left == 0 ? 0 : size.of(start + claimed(), left);
-        if (taken.isEmpty() && asked > roomFrom(start, 0)) {
+        if (taken.isEmpty() && asked > capacityFrom(start, 0)) {
             gapToCut(start).ifPresent(this::cut);
         }
-        int claimed = Math.min(asked, roomFrom(start, 0));
+        int claimed = Math.min(asked, capacityFrom(start, 0));
         if (claimed > 0) {
             LeaseToken token = LeaseToken.random(random);
             claims.add(new ShareUpdate.Claim(token, claimed, deadlineMs));
@@ -312,10 +312,10 @@ final class SharePlan {
 
     /** Returns the finished offsets inside a lease that a claim from this offset could use best. */
     private Optional<Gap> gapToCut(long from) {
-        int room = roomFrom(from, 0);
-        boolean lacksSpan = from + claimed() + room < log.to();
-        return lacksSpan && hasRoomForLeases(room == 0 ? 2 : SPARE_LEASES + 1)
-                ? Gap.widestInside(leases).filter(gap -> roomFrom(from, gap.size()) > room)
+        int capacity = capacityFrom(from, 0);
+        boolean lacksSpan = from + claimed() + capacity < log.to();
+        return lacksSpan && hasCapacityForLeases(capacity == 0 ? 2 : SPARE_LEASES + 1)
+                ? Gap.widestInside(leases).filter(gap -> capacityFrom(from, gap.size()) > capacity)
                 : Optional.empty();
     }
 
@@ -419,12 +419,12 @@ final class SharePlan {
     }
 
     private int claimableFrom(long from) {
-        return roomFrom(from, gapToCut(from).map(Gap::size).orElse(0));
+        return capacityFrom(from, gapToCut(from).map(Gap::size).orElse(0));
     }
 
-    private int roomFrom(long from, int moreSpan) {
-        int room = hasRoomForLeases(1) ? freeSpan() + moreSpan : 0;
-        return (int) Math.max(0, Math.min(room, log.to() - from) - claimed());
+    private int capacityFrom(long from, int moreSpan) {
+        int capacity = hasCapacityForLeases(1) ? freeSpan() + moreSpan : 0;
+        return (int) Math.max(0, Math.min(capacity, log.to() - from) - claimed());
     }
 
     private int freeSpan() {
@@ -435,7 +435,7 @@ final class SharePlan {
         return claims.stream().mapToInt(ShareUpdate.Claim::offsets).sum();
     }
 
-    private boolean hasRoomForLeases(int more) {
+    private boolean hasCapacityForLeases(int more) {
         return leases.size() + claims.size() + more <= ShareItem.MAX_LEASES;
     }
 
@@ -485,7 +485,7 @@ final class SharePlan {
     /** Adds a lease, whose marks from {@code cut} on other workers can have at once, if the item has room for that. */
     private void storeSplit(LeaseToken token, Lease lease, int cut) {
         List<Mark> marks = lease.marks();
-        int split = hasRoomForLeases(2) ? cut : marks.size();
+        int split = hasCapacityForLeases(2) ? cut : marks.size();
         store(token, lease.first(), lease.deadlineMs(), marks.subList(0, split));
         store(LeaseToken.random(random), lease.first() + split, Lease.DUE, marks.subList(split, marks.size()));
     }

@@ -113,7 +113,7 @@ final class ShareStore {
         return stored;
     }
 
-    /** Returns a plan that only answers questions. It is never written. */
+    /** Returns a plan that is only for queries. It is never written. */
     SharePlan plan(OpenQueue queue, ShareItem share, PartitionOffsets offsets) {
         return queue.plan(share, offsets, clock.millis(), environment.random());
     }

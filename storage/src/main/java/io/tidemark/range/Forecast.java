@@ -83,11 +83,11 @@ final class Forecast {
     synchronized Demand demand(Filled page) {
         double recordsPerMatch = (before.searched() + searched + 1.0) / (before.matches() + matches + 1);
         double freeBytes = Math.max(0, limits.pageBytes() - page.bytes());
-        double room = (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
+        double capacity = (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
         double bytes = (double) GROWTH * (usedBytes + (isSplit ? SPLIT_CREDIT_BYTES : 0));
         if (recordBytes(page) > 0) {
             // Only the first record that does not fit shows that the page is full.
-            room = Math.min(room, MARGIN * freeBytes / recordBytes(page) + 1);
+            capacity = Math.min(capacity, MARGIN * freeBytes / recordBytes(page) + 1);
             bytes = Math.min(bytes, 2 * freeBytes * recordsPerMatch);
             if (!query.testsContent()) {
                 bytes = Math.max(bytes, MARGIN * freeBytes);
@@ -97,7 +97,7 @@ final class Forecast {
         // Of all splits of a read, only one has its last match.
         double lastMatch = isSplit ? GROWTH : LAST_MATCH;
         return new Demand(
-                (query.testsContent() ? room - 1 + lastMatch : room) * recordsPerMatch, bytes, recordsPerMatch);
+                (query.testsContent() ? capacity - 1 + lastMatch : capacity) * recordsPerMatch, bytes, recordsPerMatch);
     }
 
     /** Returns how many bytes the read can afford to download in vain. */

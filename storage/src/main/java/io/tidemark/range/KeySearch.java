@@ -73,10 +73,10 @@ final class KeySearch {
     private boolean hasManyRanges;
     private boolean skipsOtherTimes;
 
-    /** No record below {@link #ceilingOffset} has a later timestamp. */
-    private long ceilingMs;
+    /** No record below {@link #upperBoundOffset} has a later timestamp. */
+    private long upperBoundMs;
 
-    private long ceilingOffset;
+    private long upperBoundOffset;
 
     /** @param hashes none if all records must be tested */
     KeySearch(Set<Long> hashes, TimeRange times, Executor executor, ReadBudget budget) {
@@ -91,8 +91,8 @@ final class KeySearch {
     }
 
     /** Returns a limit for the timestamps that a read backwards has still to see; the largest number if it knows none. */
-    long ceilingMs(Offsets unread) {
-        return unread.isBackward() && !unread.isEmpty() && unread.end() <= ceilingOffset ? ceilingMs : Long.MAX_VALUE;
+    long upperBoundMs(Offsets unread) {
+        return unread.isBackward() && !unread.isEmpty() && unread.end() <= upperBoundOffset ? upperBoundMs : Long.MAX_VALUE;
     }
 
     /** Works like {@link LogStretch#scan}. With the index, {@code expectedRecords} counts matches. */
@@ -273,7 +273,7 @@ final class KeySearch {
             }
             hasManyRanges = ranges.size() >= MAX_RANGES;
             if (rest.isBackward() && !rest.isEmpty() && lastMs < Long.MAX_VALUE) {
-                findCeiling(lastMs);
+                findUpperBound(lastMs);
             }
         }
 
@@ -298,12 +298,12 @@ final class KeySearch {
         }
 
         /** With this limit, a recent match in another partition need not wait for the files of this one. */
-        private void findCeiling(long timeMs) {
+        private void findUpperBound(long timeMs) {
             ParallelTaskRunner.runBoth(
                     executor,
                     () -> {
-                        ceilingOffset = snapshot.searchStart(timeMs + 1);
-                        ceilingMs = timeMs;
+                        upperBoundOffset = snapshot.searchStart(timeMs + 1);
+                        upperBoundMs = timeMs;
                     },
                     () -> {
                         if (isInSegments()) {

@@ -175,15 +175,15 @@ final class LogStretch {
                         return true;
                     });
         } catch (CorruptBatchException e) {
-            throw withPlace(e, wanted.get(0));
+            throw withPosition(e, wanted.get(0));
         }
     }
 
-    /** @param range stands for the place of a damage that does not know its offset */
-    CorruptBatchException withPlace(CorruptBatchException damage, BatchByteRange range) {
+    /** @param range stands for the position of a damage that does not know its offset */
+    CorruptBatchException withPosition(CorruptBatchException damage, BatchByteRange range) {
         long offset = damage.firstOffset() < 0 ? range.baseOffset() : damage.firstOffset();
-        String place = "Partition " + snapshot.partition().partition() + " cannot be read at offset " + offset + ". ";
-        return new CorruptBatchException(damage.error(), place + damage.getMessage(), damage).at(offset);
+        String position = "Partition " + snapshot.partition().partition() + " cannot be read at offset " + offset + ". ";
+        return new CorruptBatchException(damage.error(), position + damage.getMessage(), damage).at(offset);
     }
 
     private static boolean visit(StoredBatch batch, Offsets visited, int maxRecordBytes, RecordVisitor visitor) {

@@ -42,7 +42,7 @@ final class PagePlan {
 
     /**
      * @param scanners in the order of their partitions
-     * @param roomBytes the memory for new downloads
+     * @param freeBytes the memory for new downloads
      * @param budgetBytes limits the batches of the ranges that are downloaded but not yet read
      * @param aheadBytes limits the stored bytes of these ranges
      */
@@ -50,7 +50,7 @@ final class PagePlan {
             RangeQuery query,
             List<PartitionScanner> scanners,
             Forecast.Demand demand,
-            long roomBytes,
+            long freeBytes,
             long budgetBytes,
             long aheadBytes) {
         this.query = query;
@@ -61,7 +61,7 @@ final class PagePlan {
         long read = 0;
         long stored = 0;
         for (Part part : parts.subList(0, countNeeded())) {
-            if (memory >= roomBytes || read >= budgetBytes || stored >= aheadBytes) {
+            if (memory >= freeBytes || read >= budgetBytes || stored >= aheadBytes) {
                 break;
             }
             read += part.range().map(BatchByteRange::sizeBytes).orElse(0);

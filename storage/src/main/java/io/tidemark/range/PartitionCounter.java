@@ -85,7 +85,7 @@ final class PartitionCounter {
         this.budget = budget;
         this.downloads = snapshots.downloads();
         this.executor = snapshots.executor();
-        this.overlaps = query.testsContent() && downloads.roomBytes() > 0;
+        this.overlaps = query.testsContent() && downloads.freeBytes() > 0;
         long shareBytes = Math.max(LogSegment.BLOCK_SIZE_BYTES, STEP_BYTES / sharing);
         this.stepBytes = overlaps ? Math.min(shareBytes, EarlyDownloads.LARGE_GET_BYTES) : shareBytes;
         this.maxStepsAhead = 2 * shareBytes / stepBytes;
@@ -142,10 +142,10 @@ final class PartitionCounter {
                 toRead(listed).stream().mapToLong(BatchByteRange::storedBytes).sum();
         int compressionRatio = Math.clamp(unreadListedBytes / Math.max(1, storedBytes), 1, MAX_COMPRESSION_RATIO);
         finishStarted(maxStepsAhead * compressionRatio - 1);
-        while (!started.isEmpty() && downloads.roomBytes() < storedBytes) {
+        while (!started.isEmpty() && downloads.freeBytes() < storedBytes) {
             finishStarted(started.size() - 1);
         }
-        if (overlaps && duty != Duty.ESTIMATE && !budget.isSpent(query) && downloads.roomBytes() >= storedBytes) {
+        if (overlaps && duty != Duty.ESTIMATE && !budget.isSpent(query) && downloads.freeBytes() >= storedBytes) {
             budget.spend(unreadListedBytes);
             downloads.start(BatchByteRange.inObjects(toRead(listed)), 1, executor);
             started.add(listed);

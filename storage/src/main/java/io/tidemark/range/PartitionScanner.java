@@ -38,7 +38,7 @@ final class PartitionScanner {
 
     private final Deque<Match> found = new ArrayDeque<>();
     private final List<RangePage.LostOffsets> lost = new ArrayList<>();
-    private final TimeCeiling ceiling = new TimeCeiling();
+    private final TimeUpperBound upperBound = new TimeUpperBound();
 
     private Optional<PartitionSnapshot> unusedSnapshot;
     private Optional<Candidates> candidates = Optional.empty();
@@ -140,7 +140,7 @@ final class PartitionScanner {
 
     /** Returns what {@link #timeMs} becomes at the next step without any request. */
     long knownTimeMs() {
-        return found.isEmpty() && timeMs != keptTurnMs() ? Math.min(timeMs, keys.ceilingMs(unread)) : timeMs;
+        return found.isEmpty() && timeMs != keptTurnMs() ? Math.min(timeMs, keys.upperBoundMs(unread)) : timeMs;
     }
 
     boolean hasStarted() {
@@ -226,7 +226,7 @@ final class PartitionScanner {
 
     /** Returns whether {@link #timeMs} stays as it is until the scanner has read this range, or has a match. */
     boolean holdsTurnFor(BatchByteRange range) {
-        return ceiling.waitsFor(range);
+        return upperBound.waitsFor(range);
     }
 
     /** Returns the ranges that the next step reads; none if it must choose them first. */
@@ -315,7 +315,7 @@ final class PartitionScanner {
                 retryOrStopAt(candidates
                         .orElseThrow()
                         .stretch()
-                        .withPlace(loss, nextStep().get(0)));
+                        .withPosition(loss, nextStep().get(0)));
                 return;
             }
             closeStretch();
@@ -433,7 +433,7 @@ final class PartitionScanner {
             // A long search is always ready. Without a query now and then, matches of other partitions would wait.
             boolean mayQuery = !isReady() || roundsSeen != downloads.rounds();
             roundsSeen = downloads.rounds();
-            ceiling.after(ranges, stretch, unread, mayQuery).ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
+            upperBound.after(ranges, stretch, unread, mayQuery).ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
         }
     }
 

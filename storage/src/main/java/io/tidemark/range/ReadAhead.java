@@ -62,10 +62,10 @@ final class ReadAhead {
 
     /** Reads the items that the page will need. Returns the ranges that it will need. */
     private List<BatchByteRange> list(Forecast.Filled page) {
-        long roomBytes = downloads.roomBytes();
+        long freeBytes = downloads.freeBytes();
         long creditBytes = forecast.creditBytes();
         long aheadBytes = overlaps ? EarlyDownloads.MAX_BYTES : Long.MAX_VALUE;
-        if (roomBytes <= 0) {
+        if (freeBytes <= 0) {
             return List.of();
         }
         int rounds = 0;
@@ -74,7 +74,7 @@ final class ReadAhead {
                     query,
                     scanners,
                     forecast.demand(page),
-                    roomBytes,
+                    freeBytes,
                     Math.min(budget.bytesLeft(), creditBytes),
                     aheadBytes);
             List<PartitionScanner> unlisted = plan.unlisted();
@@ -99,7 +99,7 @@ final class ReadAhead {
     /** Downloads the next steps of these scanners, and what the page will need. Returns whether others may have got bytes. */
     boolean download(List<PartitionScanner> stepping, Forecast.Filled page) {
         boolean isDue = isDue();
-        if (!isDue && (downloads.roomBytes() == 0 || stepping.stream().noneMatch(this::mustDownload))) {
+        if (!isDue && (downloads.freeBytes() == 0 || stepping.stream().noneMatch(this::mustDownload))) {
             return overlaps;
         }
         Set<BatchByteRange> ranges = new LinkedHashSet<>();

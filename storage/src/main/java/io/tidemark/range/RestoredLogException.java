@@ -6,8 +6,8 @@ import io.tidemark.common.ResultOrError;
 final class RestoredLogException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    RestoredLogException(String place) {
-        super("The cursor or page token is beyond the end of the log: it refers to " + place
+    RestoredLogException(String position) {
+        super("The cursor or page token is beyond the end of the log: it refers to " + position
                 + ". The log was probably restored from a backup."
                 + " Omit the cursor or token, and start again at a time before the backup.");
     }

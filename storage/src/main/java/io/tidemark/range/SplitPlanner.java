@@ -112,17 +112,17 @@ final class SplitPlanner {
             return results;
         }
         // A partition gets its splits only when those before it are cut to their ends.
-        int room = maxSplits;
+        int capacity = maxSplits;
         for (int i = 0; i < results.size(); i++) {
-            if (results.get(i).pieces().size() > room) {
-                results.set(i, cut(unread.get(i), times, room));
-            } else if (room == 0) {
+            if (results.get(i).pieces().size() > capacity) {
+                results.set(i, cut(unread.get(i), times, capacity));
+            } else if (capacity == 0) {
                 results.set(i, cut(unread.get(i), times, 0));
             }
             if (results.get(i).rest().cursor().isFinished()) {
-                room -= results.get(i).pieces().size();
+                capacity -= results.get(i).pieces().size();
             } else {
-                room = 0;
+                capacity = 0;
             }
         }
         return results;
@@ -146,12 +146,12 @@ final class SplitPlanner {
     /** Estimates which partitions will get their turn, so that these can be listed side by side. */
     private int[] sharesInTurn(List<Unread> unread, int maxSplits) {
         int[] shares = new int[unread.size()];
-        long room = maxSplits;
-        for (int i = 0; i < shares.length && room > 0; i++) {
+        long capacity = maxSplits;
+        for (int i = 0; i < shares.length && capacity > 0; i++) {
             Piece rest = unread.get(i).rest();
             if (!rest.cursor().isFinished()) {
-                shares[i] = (int) room;
-                room -= Math.min(rest.cursor().end() - rest.cursor().next(), 1 + rest.bytes() / limits.splitBytes());
+                shares[i] = (int) capacity;
+                capacity -= Math.min(rest.cursor().end() - rest.cursor().next(), 1 + rest.bytes() / limits.splitBytes());
             }
         }
         return shares;

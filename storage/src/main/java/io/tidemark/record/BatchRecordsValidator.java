@@ -44,8 +44,8 @@ final class BatchRecordsValidator {
     private final boolean claimsLogAppendTime;
     private final long nowMs;
     private final Errors errors = new Errors();
-    private final TimeSteps steps = new TimeSteps(NO_TIMESTAMP);
-    private final int maxStepBytes; // is small, because no pool counts the steps before the append
+    private final TimeEntries timeEntries = new TimeEntries(NO_TIMESTAMP);
+    private final int maxTimeEntryBytes; // is small, because no pool counts the time entries before the append
     private int index;
     private long firstTimestampMs;
     private long minTimestampMs = Long.MAX_VALUE;
@@ -57,14 +57,14 @@ final class BatchRecordsValidator {
             Optional<ValueCheck> values,
             SerializedBatch batch,
             long nowMs,
-            boolean notesSteps) {
+            boolean collectsTimeEntries) {
         this.rules = rules;
         this.values = values;
         this.source = batch.codec().orElseThrow();
         this.target = rules.compression().orElse(source);
         this.claimsLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();
         this.nowMs = nowMs;
-        this.maxStepBytes = notesSteps ? Math.min(batch.buffer().limit() / 2, 64 << 10) : 0;
+        this.maxTimeEntryBytes = collectsTimeEntries ? Math.min(batch.buffer().limit() / 2, 64 << 10) : 0;
     }
 
     void add(DefaultRecord record) {
@@ -86,8 +86,8 @@ final class BatchRecordsValidator {
         } else if (values.isPresent() && record.hasValue()) {
             checkValue(record, values.get());
         }
-        if (steps.sizeBytes() < maxStepBytes) {
-            steps.add(index, rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : timestampMs);
+        if (timeEntries.sizeBytes() < maxTimeEntryBytes) {
+            timeEntries.add(index, rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : timestampMs);
         }
         minTimestampMs = Math.min(minTimestampMs, Math.max(NO_TIMESTAMP, timestampMs));
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
@@ -174,8 +174,8 @@ final class BatchRecordsValidator {
         return rules.timestampType() == TimestampType.LOG_APPEND_TIME ? nowMs : minTimestampMs;
     }
 
-    TimeSteps steps() {
-        return steps;
+    TimeEntries timeEntries() {
+        return timeEntries;
     }
 
     /** Returns the approximate size that the whole batch has without compression. */

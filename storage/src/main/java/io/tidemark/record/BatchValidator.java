@@ -39,7 +39,7 @@ public final class BatchValidator {
     public static final int HIGHEST_LIMIT_BYTES = StoredBatch.MAX_READ_INFLATED_BYTES / 4;
 
     private final int maxInflatedBytes;
-    private final boolean notesSteps;
+    private final boolean collectsTimeEntries;
 
     /**
      * Creates a validator that rejects batches above a maximum size.
@@ -47,13 +47,13 @@ public final class BatchValidator {
      * @param maxInflatedBytes the maximum size of the records of a batch after decompression, up to
      *     {@link #HIGHEST_LIMIT_BYTES}
      */
-    public BatchValidator(int maxInflatedBytes, boolean notesSteps) {
+    public BatchValidator(int maxInflatedBytes, boolean collectsTimeEntries) {
         if (maxInflatedBytes < 1 || maxInflatedBytes > HIGHEST_LIMIT_BYTES) {
             throw new IllegalArgumentException(
                     "maxInflatedBytes " + maxInflatedBytes + " is not in 1.." + HIGHEST_LIMIT_BYTES);
         }
         this.maxInflatedBytes = maxInflatedBytes;
-        this.notesSteps = notesSteps;
+        this.collectsTimeEntries = collectsTimeEntries;
     }
 
     /**
@@ -116,7 +116,7 @@ public final class BatchValidator {
             Optional<ValueCheck> values,
             long nowMs,
             BufferSupplier buffers) {
-        BatchRecordsValidator checked = new BatchRecordsValidator(rules, values, batch, nowMs, notesSteps);
+        BatchRecordsValidator checked = new BatchRecordsValidator(rules, values, batch, nowMs, collectsTimeEntries);
         try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
             while (records.hasNext()) {
                 checked.add(values.isPresent() ? records.nextUpTo(ValueCheck.MAX_RECORD_BYTES) : records.nextOutline());
@@ -226,6 +226,6 @@ public final class BatchValidator {
                 isLogAppendTime ? Optional.of(nowMs) : Optional.empty(),
                 stored.producer(),
                 stored.kafka().isTransactional(),
-                checked.steps());
+                checked.timeEntries());
     }
 }

@@ -53,7 +53,7 @@ final class RecordReader implements AutoCloseable {
     /** The objects of one header, in Kafka's record and in those copies. */
     private static final int HEADER_BYTES = 400;
 
-    /** The place of the byte that names the size of the blocks in an LZ4 frame. */
+    /** The position of the byte that names the size of the blocks in an LZ4 frame. */
     private static final int LZ4_BLOCK_SIZE_POSITION = 5;
 
     /**
@@ -333,7 +333,7 @@ final class RecordReader implements AutoCloseable {
     /**
      * Writes the next record into a new batch, with little memory. Only its timestamp and offset are encoded again.
      *
-     * @param offsetDelta the record's place in the new batch; empty to keep its place
+     * @param offsetDelta the record's position in the new batch; empty to keep its position
      * @return the timestamp of the record
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */

@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param logAppendTimeMs the time of the append if the topic uses LogAppendTime; otherwise empty
  * @param producer the producer and the sequence of an idempotent batch; empty for other batches
  * @param transactional whether the batch is part of a transaction
- * @param steps with offsets from 0. It ends at half the size of the batch or at 64 KiB, and is empty if nobody reads it.
+ * @param timeEntries with offsets from 0. It ends at half the size of the batch or at 64 KiB, and is empty if nobody
+ *     reads it.
  */
 public record ValidatedBatch(
         Bytes bytes,
@@ -26,7 +27,7 @@ public record ValidatedBatch(
         Optional<Long> logAppendTimeMs,
         Optional<ProducerIdAndSequence> producer,
         boolean transactional,
-        TimeSteps steps) {
+        TimeEntries timeEntries) {
     public ValidatedBatch {
         if (recordCount < 1) {
             throw new IllegalArgumentException("a batch needs at least one record, not " + recordCount);

@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
@@ -127,7 +127,7 @@ final class MaintenanceQueueRepair {
                 || (hasRetention && offsets.low() < offsets.high())
                 || IdleProducerStore.hasTooManyProducers(head)
                 || head.fencing().offloadedBelow() > 0
-                || PlacesCursor.firstUnchecked(items, checked.partition(), head, config) < offsets.merged();
+                || BatchLocationsCursor.firstUnchecked(items, checked.partition(), head, config) < offsets.merged();
     }
 
     /**

@@ -3,7 +3,7 @@ package io.tidemark.sweep;
 import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
@@ -65,7 +65,8 @@ final class ReferencedObjectFinder {
      * A partition that was scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
-     * @param isDue whether it has segments to join, trim or index, expired tombstones, an unfinished swap, or orders to erase
+     * @param isDue whether it has segments to join, trim or index, expired tombstones, an unfinished swap, or erasure
+     *     requests
      */
     record CheckedPartition(
             Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems, boolean isDue) {}
@@ -149,7 +150,7 @@ final class ReferencedObjectFinder {
                 partition,
                 head.get(),
                 hasObsoletePages || hasObsoleteSegments,
-                hasSegmentWork || needsKeys || hasOrders(partition, head.get())));
+                hasSegmentWork || needsKeys || hasErasureRequests(partition, head.get())));
     }
 
     /**
@@ -169,10 +170,10 @@ final class ReferencedObjectFinder {
         return hasObsolete;
     }
 
-    private boolean hasOrders(PartitionId partition, PartitionHead head) {
+    private boolean hasErasureRequests(PartitionId partition, PartitionHead head) {
         try {
             return head.offsets().erased() > 0
-                    && !ErasureOrders.read(items, partition).orders().isEmpty();
+                    && !ErasureRequests.read(items, partition).requests().isEmpty();
         } catch (UnreadableItemException e) {
             return true;
         }

@@ -55,7 +55,7 @@ public final class ReferencedObjectIds {
             return;
         }
         if (count == shortIds.length) {
-            makeRoom();
+            freeCapacity();
             if (!covers(id)) {
                 return;
             }
@@ -96,7 +96,7 @@ public final class ReferencedObjectIds {
         return toPrefix;
     }
 
-    private void makeRoom() {
+    private void freeCapacity() {
         if (shortIds.length < maxIds) {
             shortIds = Arrays.copyOf(shortIds, (int) Math.min(maxIds, 2L * shortIds.length));
             return;
@@ -146,7 +146,7 @@ public final class ReferencedObjectIds {
 
     /**
      * Shortens an object id to its last 8 bytes, to save memory. They include {@link ObjectId#prefixNumber}, which
-     * {@link #makeRoom} needs to choose the ids to drop.
+     * {@link #freeCapacity} needs to choose the ids to drop.
      */
     private static long shortId(ObjectId id) {
         return id.bytes().asByteBuffer().getLong(ObjectId.SIZE_BYTES - Long.BYTES);

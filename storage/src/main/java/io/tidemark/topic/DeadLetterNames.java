@@ -61,12 +61,12 @@ public final class DeadLetterNames {
      * {@code workers.refunds}, or differ from another one only in '.' and '_', or in a part that is cut off.
      */
     public static String forFurtherQueue(String groupsTopic, String group, String topic) {
-        return withRoomForDigest(groupsTopic + "." + topic) + "-" + digest(group, topic);
+        return shortenedForDigest(groupsTopic + "." + topic) + "-" + digest(group, topic);
     }
 
     /** Returns whether {@code name} has the form that {@link #forFurtherQueue} gives to the queues of a group. */
     public static boolean isForFurtherQueue(String name, String groupsTopic) {
-        return name.startsWith(withRoomForDigest(groupsTopic + "."))
+        return name.startsWith(shortenedForDigest(groupsTopic + "."))
                 && WITH_DIGEST.matcher(name).matches();
     }
 
@@ -76,7 +76,7 @@ public final class DeadLetterNames {
         return HexFormat.of().formatHex(hash.toByteArray(), 0, DIGEST_CHARS / 2);
     }
 
-    private static String withRoomForDigest(String name) {
+    private static String shortenedForDigest(String name) {
         return name.substring(0, Math.min(name.length(), TopicName.MAX_LENGTH - 1 - DIGEST_CHARS));
     }
 

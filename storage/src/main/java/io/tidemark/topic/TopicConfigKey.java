@@ -13,7 +13,7 @@ public record TopicConfigKey(
 
     /**
      * What a config does. Each effect but the first and the last is that of a limit: a lower value can delete data, and
-     * so needs consent. A value below 0 means no limit.
+     * so needs confirmation. A value below 0 means no limit.
      */
     public enum Effect {
         /** It is about files, replicas, leaders or flushes. Clients can set it, so that tools for Kafka work. */

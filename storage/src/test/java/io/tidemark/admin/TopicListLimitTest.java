@@ -19,7 +19,7 @@ final class TopicListLimitTest {
             new TopicListLimit(new UncachedTopicReader(world.items(), Runnable::run), world.clock(), 1_500);
 
     private ResultOrError<Topic> create(String name) {
-        return limit.ifThereIsRoom(() -> topics.create(new NewTopic(name, Optional.empty(), Map.of())));
+        return limit.ifWithinLimit(() -> topics.create(new NewTopic(name, Optional.empty(), Map.of())));
     }
 
     @Test

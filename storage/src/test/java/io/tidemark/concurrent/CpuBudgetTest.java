@@ -11,36 +11,36 @@ import org.junit.jupiter.api.Test;
 final class CpuBudgetTest {
     private static final Duration LONG = CpuLimit.SHORT.plusMillis(1);
 
-    private final CpuLimit onePlace = CountedCpu.charged(1);
+    private final CpuLimit onePermit = CountedCpu.charged(1);
 
     @Test
     void requestIsRefusedForGoodAboveTheLimit() {
-        assertThat(onePlace.call(() -> work(CpuLimit.MAX))).isTrue();
+        assertThat(onePermit.call(() -> work(CpuLimit.MAX))).isTrue();
 
-        assertThatThrownBy(() -> onePlace.call(() -> work(CpuLimit.MAX) && work(Duration.ofMillis(1))))
+        assertThatThrownBy(() -> onePermit.call(() -> work(CpuLimit.MAX) && work(Duration.ofMillis(1))))
                 .isInstanceOfSatisfying(
                         CpuLimitException.class, e -> assertThat(e.isBusy()).isFalse())
                 .hasMessage("The request needs more than 10 seconds of CPU time. Ask for less.");
     }
 
     @Test
-    void longRequestWithoutAPlaceIsRefusedForNow() {
-        assertThatThrownBy(() -> onePlace.call(() -> work(LONG) && onePlace.call(() -> work(LONG))))
+    void longRequestWithoutAPermitIsRefusedForNow() {
+        assertThatThrownBy(() -> onePermit.call(() -> work(LONG) && onePermit.call(() -> work(LONG))))
                 .isInstanceOfSatisfying(
                         CpuLimitException.class, e -> assertThat(e.isBusy()).isTrue());
 
-        assertThat(onePlace.call(() -> work(LONG))).as("the place is free").isTrue();
+        assertThat(onePermit.call(() -> work(LONG))).as("the place is free").isTrue();
     }
 
     @Test
-    void shortRequestNeedsNoPlace() {
-        assertThat(onePlace.call(() -> work(LONG) && onePlace.call(() -> work(CpuLimit.SHORT))))
+    void shortRequestNeedsNoPermit() {
+        assertThat(onePermit.call(() -> work(LONG) && onePermit.call(() -> work(CpuLimit.SHORT))))
                 .isTrue();
     }
 
     @Test
     void sharedWorkOnAnotherThreadCounts() {
-        Duration used = onePlace.call(() -> {
+        Duration used = onePermit.call(() -> {
             CompletableFuture.supplyAsync(CpuBudget.shared(() -> work(LONG)), task -> new Thread(task).start())
                     .join();
             return CpuBudget.used();
@@ -51,16 +51,16 @@ final class CpuBudgetTest {
 
     @Test
     void threadWithoutABudgetHasNoLimit() {
-        onePlace.call(() -> work(CpuLimit.MAX));
+        onePermit.call(() -> work(CpuLimit.MAX));
 
         assertThat(work(Duration.ofDays(1))).isTrue();
     }
 
     @Test
     void realClockUsesUpTheBudgetOfABusyThread() {
-        CpuLimit noPlace = new CpuLimit(0, Duration.ofMillis(1));
+        CpuLimit noPermit = new CpuLimit(0, Duration.ofMillis(1));
 
-        assertThat(noPlace.call(() -> LongStream.range(0, 100_000_000).anyMatch(step -> CpuBudget.isUsedUp())))
+        assertThat(noPermit.call(() -> LongStream.range(0, 100_000_000).anyMatch(step -> CpuBudget.isUsedUp())))
                 .isTrue();
     }
 

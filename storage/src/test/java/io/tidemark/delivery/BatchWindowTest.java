@@ -167,7 +167,7 @@ final class BatchWindowTest {
         List<Instant> times = new ArrayList<>();
         SubscriberInvoker invoker = (function, records) -> {
             times.add(env.log.now());
-            return new SubscriberInvoker.Answer.Handled();
+            return new SubscriberInvoker.Response.Handled();
         };
         RequestDeadline deadline = new RequestDeadline(start.plusSeconds(30));
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.record.BatchWriter;
@@ -63,7 +63,7 @@ final class ChangeDuringDeliveryTest {
     void newFunctionGetsTheRetryThatWasWaiting() {
         env.subscribe();
         env.append(0, "bad");
-        env.answer(values -> env.calls.size() == 1 ? DeliveryEnvironment.failed() : new Answer.Handled());
+        env.answer(values -> env.calls.size() == 1 ? DeliveryEnvironment.failed() : new Response.Handled());
         env.duringNextSleep(() -> configure("fixed", List.of()));
 
         env.deliver();
@@ -103,9 +103,9 @@ final class ChangeDuringDeliveryTest {
     void newFunctionIsCalledAtOnceAlthoughTheOldOneHasALongRetryDelay() {
         env.subscribe();
         env.append(0, "a");
-        env.answer(_ -> new Answer.Unavailable("cannot connect", false));
+        env.answer(_ -> new Response.Unavailable("cannot connect", false));
         env.passes(Duration.ofMinutes(10));
-        env.answer(_ -> new Answer.Handled());
+        env.answer(_ -> new Response.Handled());
 
         configure("fixed", List.of());
         env.deliver();
@@ -180,7 +180,7 @@ final class ChangeDuringDeliveryTest {
         env.log.passes(Duration.ofMinutes(5));
         env.answer(values -> {
             assertThat(env.status().state()).isEqualTo(State.ACTIVE);
-            return values.contains("bad") ? rejection() : new Answer.Handled();
+            return values.contains("bad") ? rejection() : new Response.Handled();
         });
 
         env.deliver();
@@ -208,13 +208,13 @@ final class ChangeDuringDeliveryTest {
             if (env.calls.size() == 1) {
                 duringFirstCall.run();
             }
-            return new Answer.Handled();
+            return new Response.Handled();
         });
         env.deliver();
     }
 
-    private static Answer rejection() {
-        return new Answer.Failed(Optional.of(0), "no price", Set.of(), Map.of(), Set.of(0), false);
+    private static Response rejection() {
+        return new Response.Failed(Optional.of(0), "no price", Set.of(), Map.of(), Set.of(0), false);
     }
 
     private void configure(String function, List<String> prefixes) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
@@ -207,7 +207,7 @@ final class CheckOfEachMinuteTest {
             throw new IllegalStateException("crash");
         });
         assertThatThrownBy(env::deliver).hasMessage("crash");
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
 
         env.process.subscriptions().releaseLeases();
         env.process.subscriptions().wakeAll(env::run);

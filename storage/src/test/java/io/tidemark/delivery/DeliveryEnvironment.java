@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.BatchWriter;
@@ -57,7 +57,7 @@ final class DeliveryEnvironment {
 
     private final List<PartitionId> changed = new ArrayList<>();
     private final List<Runnable> duringSleeps = new ArrayList<>();
-    private Function<List<String>, Answer> function = values -> new Answer.Handled();
+    private Function<List<String>, Response> function = values -> new Response.Handled();
 
     DeliveryEnvironment(int partitions) {
         this(EmbeddedStore.inMemory(), partitions);
@@ -126,7 +126,7 @@ final class DeliveryEnvironment {
     }
 
     /** Replaces the fake subscriber. It receives the record values of each delivery, and returns the response. */
-    void answer(Function<List<String>, Answer> subscriber) {
+    void answer(Function<List<String>, Response> subscriber) {
         function = subscriber;
     }
 
@@ -135,11 +135,11 @@ final class DeliveryEnvironment {
      * record is bad.
      */
     void failFor(String value) {
-        answer(values -> values.contains(value) ? failed() : new Answer.Handled());
+        answer(values -> values.contains(value) ? failed() : new Response.Handled());
     }
 
-    static Answer failed() {
-        return new Answer.Failed(Optional.empty(), "no such account");
+    static Response failed() {
+        return new Response.Failed(Optional.empty(), "no such account");
     }
 
     void append(int partition, String... values) {
@@ -197,7 +197,7 @@ final class DeliveryEnvironment {
         process.subscriptions().deliver(partition, this::call, RequestDeadline.NONE, _ -> {});
     }
 
-    private Answer call(String name, List<DeliveredRecord> records) {
+    private Response call(String name, List<DeliveredRecord> records) {
         List<String> values = records.stream()
                 .map(delivered -> delivered.record().value().map(Bytes::utf8).orElse("(tombstone)"))
                 .toList();

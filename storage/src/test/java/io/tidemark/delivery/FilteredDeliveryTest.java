@@ -6,7 +6,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
@@ -85,7 +85,7 @@ final class FilteredDeliveryTest {
                 env.subscribe(List.of("open"), Duration.ZERO);
                 env.append(0, "paid", "open");
             }
-            return new Answer.Handled();
+            return new Response.Handled();
         });
         env.append(0, "paid");
         env.deliver();
@@ -100,7 +100,7 @@ final class FilteredDeliveryTest {
 
         assertThat(env.calls).containsExactly(List.of("paid 1"), List.of("paid 2"));
         assertThat(env.deadLetters())
-                .extracting(letter -> letter.value().orElseThrow().utf8())
+                .extracting(deadLetter -> deadLetter.value().orElseThrow().utf8())
                 .containsExactly("costly");
     }
 
@@ -119,7 +119,7 @@ final class FilteredDeliveryTest {
 
     @Test
     void processThatCannotApplyFiltersDeliversNothing() {
-        env.process.useFilters(RecordFilter.Compiler.NONE);
+        env.process.useFilters(DeliveryFilter.Compiler.NONE);
         env.append(0, "open", "paid");
         env.deliver();
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -95,7 +95,7 @@ final class PartitionDeliveryWorkerTest {
         List<State> duringCalls = new ArrayList<>();
         env.answer(values -> {
             duringCalls.add(env.status().state());
-            return new Answer.Unavailable("not found", false);
+            return new Response.Unavailable("not found", false);
         });
         env.append(0, "a");
         env.deliver();
@@ -103,7 +103,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(duringCalls).containsExactly(State.ACTIVE, State.ACTIVE, State.ACTIVE);
         assertThat(env.status().state()).isEqualTo(State.WAITING);
         assertThat(env.progress(1).state()).isEqualTo(State.ACTIVE);
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         env.passes(Duration.ofMinutes(2));
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
     }
@@ -111,7 +111,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void singleFailureMakesTheStateWaitingWhenItsRecordIsAMinuteOld() {
         env.subscribe();
-        env.answer(values -> new Answer.Unavailable("the connection failed", true));
+        env.answer(values -> new Response.Unavailable("the connection failed", true));
         env.append(0, "a");
         env.deliver();
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
@@ -214,9 +214,9 @@ final class PartitionDeliveryWorkerTest {
                         second -> assertThat(second).isEqualTo(Duration.ofSeconds(2)),
                         third -> assertThat(third).isBetween(Duration.ofMinutes(1), Duration.ofMinutes(2)),
                         fourth -> assertThat(fourth).isBetween(Duration.ofMinutes(2), Duration.ofMinutes(3)));
-        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
-            assertThat(letter.value()).contains(Bytes.utf8("bad"));
-            assertThat(headers(letter))
+        assertThat(env.deadLetters()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.value()).contains(Bytes.utf8("bad"));
+            assertThat(headers(deadLetter))
                     .containsExactly(
                             "tidemark-topic=orders",
                             "tidemark-partition=0",
@@ -250,8 +250,8 @@ final class PartitionDeliveryWorkerTest {
     void onlyTheRecordThatTheSubscriberReportsAsFailedIsRetried() {
         env.subscribe();
         env.answer(values -> values.contains("bad")
-                ? new Answer.Failed(Optional.of(values.indexOf("bad")), "no such account")
-                : new Answer.Handled());
+                ? new Response.Failed(Optional.of(values.indexOf("bad")), "no such account")
+                : new Response.Handled());
         env.append(0, "a", "b", "bad", "d");
         env.deliver();
 
@@ -275,7 +275,7 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(60));
         assertThat(env.calls).hasSizeBetween(tries + 3, tries + 4);
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         env.passes(Duration.ofMinutes(16));
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
         assertThat(env.progress(0).lag()).isZero();
@@ -293,7 +293,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.status().state()).isEqualTo(State.WAITING);
         assertThat(env.progress(0).lag()).isEqualTo(20);
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         value(env.process.subscriptions().resume(TOPIC, NAME));
         env.deliver();
 
@@ -304,7 +304,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void throttlingDoesNotCountTowardsTheRetryLimit() {
         env.subscribe();
-        env.answer(values -> new Answer.Unavailable("throttled", false));
+        env.answer(values -> new Response.Unavailable("throttled", false));
         env.append(0, "a", "b");
         env.deliver();
         env.passes(Duration.ofHours(1));
@@ -313,7 +313,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.progress(0).cursor().attempts().tries()).isZero();
         assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("throttled");
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         env.passes(Duration.ofMinutes(16));
         assertThat(env.progress(0).lag()).isZero();
         assertThat(env.deadLetters()).isEmpty();
@@ -328,7 +328,7 @@ final class PartitionDeliveryWorkerTest {
             if (pausesDuringTheCall) {
                 subscriptions.pause(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
             }
-            return new Answer.Unavailable("connection lost", true);
+            return new Response.Unavailable("connection lost", true);
         });
         env.append(0, "a");
         env.deliver();
@@ -339,7 +339,7 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(1));
         assertThat(subscriptions.isCalling(env.status().subscription())).isFalse();
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         subscriptions.resume(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
         env.deliver();
         assertThat(env.calls).containsExactly(List.of("a"), List.of("a"));
@@ -348,7 +348,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void retryIsDelayedIfPreviousInvocationMayStillBeRunning() {
         env.subscribe();
-        env.answer(values -> new Answer.Unavailable("connection lost", true));
+        env.answer(values -> new Response.Unavailable("connection lost", true));
         env.append(0, "a");
         env.deliver();
         env.passes(Duration.ofMinutes(7));
@@ -361,8 +361,8 @@ final class PartitionDeliveryWorkerTest {
     void retryAfterSetsThePause(long seconds) {
         env.subscribe();
         env.answer(values -> env.calls.size() == 1
-                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
-                : new Answer.Handled());
+                ? new Response.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
+                : new Response.Handled());
         env.append(0, "a");
         env.deliver();
         env.passes(Duration.ofMinutes(11));
@@ -374,8 +374,8 @@ final class PartitionDeliveryWorkerTest {
     void deliveryGoesOnAtTheFirstRecordThatARefusalNamesAfterThePause() {
         env.subscribe();
         env.answer(values -> env.calls.size() == 1
-                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(4), false, Set.of(0, 1, 3))
-                : new Answer.Handled());
+                ? new Response.Unavailable("busy", false, Duration.ofSeconds(4), false, Set.of(0, 1, 3))
+                : new Response.Handled());
         env.append(0, "a", "b", "c", "d");
         env.deliver();
 
@@ -386,7 +386,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void batchThatIsRefusedThreeTimesInARowIsHalved() {
         env.subscribe();
-        env.answer(values -> values.size() > 2 ? new Answer.Unavailable("busy", false) : new Answer.Handled());
+        env.answer(values -> values.size() > 2 ? new Response.Unavailable("busy", false) : new Response.Handled());
         env.append(0, "a", "b", "c", "d");
         env.deliver();
         env.passes(Duration.ofMinutes(3));
@@ -395,14 +395,14 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.progress(0).lag()).isZero();
     }
 
-    private static Answer rejected(int index) {
-        return new Answer.Failed(Optional.of(index), "no price", Set.of(), Map.of(), Set.of(index), false);
+    private static Response rejected(int index) {
+        return new Response.Failed(Optional.of(index), "no price", Set.of(), Map.of(), Set.of(index), false);
     }
 
     @Test
     void rejectedRecordsBecomeDeadLettersAtOnceAlsoManyInARow() {
         env.subscribe();
-        env.answer(values -> values.contains("bad") ? rejected(values.indexOf("bad")) : new Answer.Handled());
+        env.answer(values -> values.contains("bad") ? rejected(values.indexOf("bad")) : new Response.Handled());
         env.append(0, "a");
         env.append(0, Collections.nCopies(12, "bad").toArray(String[]::new));
         env.append(0, "z");
@@ -412,7 +412,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.progress(0).lag()).isZero();
         assertThat(env.deadLetters())
                 .hasSize(12)
-                .allMatch(letter -> letter.headers()
+                .allMatch(deadLetter -> deadLetter.headers()
                         .contains(new RecordHeader("tidemark-error", Optional.of(Bytes.utf8("no price")))));
     }
 
@@ -468,9 +468,9 @@ final class PartitionDeliveryWorkerTest {
         env.deliver();
 
         assertThat(env.calls).containsExactly(List.of("a"), List.of("c"));
-        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
-            assertThat(letter.value().orElseThrow().size()).isEqualTo(5_000_000);
-            assertThat(headers(letter))
+        assertThat(env.deadLetters()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.value().orElseThrow().size()).isEqualTo(5_000_000);
+            assertThat(headers(deadLetter))
                     .contains("h=1", "tidemark-error=the record at offset 1 is too large for an event");
         });
     }
@@ -483,7 +483,7 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofHours(2));
         assertThat(env.deadLetters()).hasSize(10);
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         env.calls.clear();
         appendLargeRecord();
         env.append(0, "c");
@@ -493,7 +493,7 @@ final class PartitionDeliveryWorkerTest {
     }
 
     @Test
-    void recordWithTooManyHeadersBecomesADeadLetterThatOnlyNamesItsPlace() {
+    void recordWithTooManyHeadersBecomesADeadLetterThatOnlyNamesItsPosition() {
         env.subscribe();
         value(TopicEnvironment.produce(env.process, 0, ExpandingBatches.withHeaders(100_001)));
         env.append(0, "a");
@@ -501,9 +501,9 @@ final class PartitionDeliveryWorkerTest {
         env.deliver();
 
         assertThat(env.calls).containsExactly(List.of("a"));
-        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
-            assertThat(letter.key()).isEmpty();
-            assertThat(letter.headers())
+        assertThat(env.deadLetters()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.key()).isEmpty();
+            assertThat(deadLetter.headers())
                     .extracting(header -> header.name())
                     .containsExactly(
                             "tidemark-content",
@@ -527,8 +527,8 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.calls).isEmpty();
         assertThat(env.deadLetters())
                 .hasSize(2)
-                .allSatisfy(letter ->
-                        assertThat(headers(letter)).contains("tidemark-content=omitted", "tidemark-offset=0"));
+                .allSatisfy(deadLetter ->
+                        assertThat(headers(deadLetter)).contains("tidemark-content=omitted", "tidemark-offset=0"));
     }
 
     private void appendLargeRecord() {
@@ -577,7 +577,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(headers(env.deadLetters().get(1)))
                 .isEqualTo(headers(env.deadLetters().get(0)));
 
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
         env.calls.clear();
         env.passes(Duration.ofMinutes(60));
         assertThat(env.calls).as("nobody has asked for another redrive").isEmpty();
@@ -596,8 +596,8 @@ final class PartitionDeliveryWorkerTest {
         return pauses;
     }
 
-    private static List<String> headers(StoredRecord letter) {
-        return letter.headers().stream()
+    private static List<String> headers(StoredRecord deadLetter) {
+        return deadLetter.headers().stream()
                 .map(header ->
                         header.name() + "=" + header.value().orElseThrow().utf8())
                 .toList();

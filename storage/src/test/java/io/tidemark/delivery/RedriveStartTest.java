@@ -5,7 +5,7 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.ResultOrError;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -26,7 +26,7 @@ final class RedriveStartTest {
     private final List<FutureTask<?>> runs = new ArrayList<>();
 
     @Test
-    void letterIsSentOnceIfItsCallBeginsBeforeTheRequestEnds() throws Exception {
+    void deadLetterIsSentOnceIfItsCallBeginsBeforeTheRequestEnds() throws Exception {
         env.subscribe();
         env.failFor("bad");
         env.append(0, "bad");
@@ -37,7 +37,7 @@ final class RedriveStartTest {
         env.answer(values -> {
             called.countDown();
             ConditionWaiter.open(requestEnded);
-            return new Answer.Handled();
+            return new Response.Handled();
         });
 
         afterStoreCall.set(this::deliverUntilTheFunctionRuns);

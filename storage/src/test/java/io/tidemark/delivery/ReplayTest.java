@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Replay;
 import io.tidemark.layout.SubscriptionCursor;
@@ -124,7 +124,7 @@ final class ReplayTest {
         List<Boolean> isCalling = new ArrayList<>();
         env.answer(values -> {
             isCalling.add(subscriptions.isCalling(value(subscriptions.pause(TOPIC, NAME))));
-            return new Answer.Handled();
+            return new Response.Handled();
         });
 
         replay();
@@ -252,7 +252,7 @@ final class ReplayTest {
         env.failFor("at 110");
         replay();
         env.passes(Duration.ofMinutes(6));
-        env.answer(_ -> new Answer.Handled());
+        env.answer(_ -> new Response.Handled());
         replay();
         env.deliver();
 
@@ -304,7 +304,7 @@ final class ReplayTest {
         long mark = replay().subscription().replay().orElseThrow().mark();
         env.passes(Duration.ofMinutes(6));
         env.received.clear();
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
 
         value(subscriptions.redrive(TOPIC, NAME));
         env.deliver();
@@ -364,15 +364,15 @@ final class ReplayTest {
 
     @Test
     void keyOfAReplayIsKeptOnlyUntilItHasEndedAndIsAnHourOld() {
-        env.process.useFilters(new RecordFilter.Compiler() {
+        env.process.useFilters(new DeliveryFilter.Compiler() {
             @Override
-            public ResultOrError<RecordFilter> compile(List<String> patterns) {
-                return ResultOrError.of(RecordFilter.ALL);
+            public ResultOrError<DeliveryFilter> compile(List<String> patterns) {
+                return ResultOrError.of(DeliveryFilter.ALL);
             }
 
             @Override
-            public ResultOrError<RecordFilter> compile(String conditions) {
-                return ResultOrError.of(RecordFilter.ALL);
+            public ResultOrError<DeliveryFilter> compile(String conditions) {
+                return ResultOrError.of(DeliveryFilter.ALL);
             }
         });
         append(env, 1, 110);

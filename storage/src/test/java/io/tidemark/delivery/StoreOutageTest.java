@@ -2,7 +2,7 @@ package io.tidemark.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.simulation.StoreCall;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class StoreOutageTest {
         env.deliver();
         env.passes(Duration.ofMinutes(20));
         env.faults.heal();
-        env.answer(values -> env.calls.size() == 1 ? new Answer.Unavailable("busy", false) : new Answer.Handled());
+        env.answer(values -> env.calls.size() == 1 ? new Response.Unavailable("busy", false) : new Response.Handled());
 
         env.passes(Duration.ofMinutes(1));
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
@@ -54,7 +54,7 @@ final class SubscriptionDeletionTest {
             env.answer(values -> DeliveryEnvironment.failed());
             env.append(0, "a", "b");
             env.deliver();
-            env.answer(values -> new Answer.Handled());
+            env.answer(values -> new Response.Handled());
             env.calls.clear();
             value(env.process.subscriptions().redrive(TOPIC, NAME));
             partitions = List.of(
@@ -103,7 +103,7 @@ final class SubscriptionDeletionTest {
     void deletionStopsARunningRedrive() {
         env.answer(values -> {
             value(env.process.subscriptions().delete(TOPIC, NAME));
-            return new Answer.Handled();
+            return new Response.Handled();
         });
 
         env.deliver();
@@ -131,7 +131,7 @@ final class SubscriptionDeletionTest {
     }
 
     @Test
-    void topicThatIsMadeAgainGetsNoLetterOfTheDeletedOne() {
+    void topicThatIsMadeAgainGetsNoDeadLetterOfTheDeletedOne() {
         StoredRecord old = env.deadLetters().get(0);
         appendAsAnEarlierRelease(old, old.timestampMs());
         value(env.process.topics().delete(TOPIC));
@@ -141,11 +141,11 @@ final class SubscriptionDeletionTest {
         env.answer(values -> DeliveryEnvironment.failed());
         env.append(0, "new");
         env.deliver();
-        // The letter of a redrive that has failed still belongs to the new topic.
+        // The dead letter of a redrive that has failed still belongs to the new topic.
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();
         appendAsAnEarlierRelease(env.deadLetters().get(3), env.log.clock().millis());
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
 
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();
@@ -154,7 +154,7 @@ final class SubscriptionDeletionTest {
     }
 
     @Test
-    void letterOfAnEarlierReleaseIsSentAlthoughItsRecordIsOlderThanTheTopic() {
+    void deadLetterOfAnEarlierReleaseIsSentAlthoughItsRecordIsOlderThanTheTopic() {
         appendAsAnEarlierRelease(env.deadLetters().get(0), 5);
 
         value(env.process.subscriptions().redrive(TOPIC, NAME));
@@ -165,7 +165,7 @@ final class SubscriptionDeletionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void letterOfAnEarlierReleaseIsSentIfTheNewTopicHasOrHadItsOldRecord(boolean isTrimmed) {
+    void deadLetterOfAnEarlierReleaseIsSentIfTheNewTopicHasOrHadItsOldRecord(boolean isTrimmed) {
         StoredRecord ofDeleted = env.deadLetters().get(1);
         long oldMs = ofDeleted.timestampMs();
         value(env.process.topics().delete(TOPIC));
@@ -180,14 +180,14 @@ final class SubscriptionDeletionTest {
         env.calls.clear();
         appendAsAnEarlierRelease(env.deadLetters().get(0), oldMs);
         appendAsAnEarlierRelease(ofDeleted, oldMs);
-        for (String place : List.of("0 2", "0 9", "1 0", "7 0")) {
-            String[] parts = place.split(" ", -1);
+        for (String position : List.of("0 2", "0 9", "1 0", "7 0")) {
+            String[] parts = position.split(" ", -1);
             List<RecordHeader> headers = List.of(
                     new RecordHeader("tidemark-topic", Optional.of(Bytes.utf8(TOPIC.value()))),
                     new RecordHeader("tidemark-partition", Optional.of(Bytes.utf8(parts[0]))),
                     new RecordHeader("tidemark-offset", Optional.of(Bytes.utf8(parts[1]))));
             appendAsAnEarlierRelease(
-                    new StoredRecord(0, oldMs, Optional.empty(), Optional.of(Bytes.utf8(place)), headers), oldMs);
+                    new StoredRecord(0, oldMs, Optional.empty(), Optional.of(Bytes.utf8(position)), headers), oldMs);
         }
         if (isTrimmed) {
             env.log.deleteBefore(TopicEnvironment.partition(0), 1);
@@ -201,14 +201,14 @@ final class SubscriptionDeletionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void letterOfAnEarlierReleaseIsSentIfCompactionHasRemovedItsRecord(boolean keyIsDeleted) {
-        StoredRecord letter = env.deadLetters().get(0);
-        long oldMs = letter.timestampMs();
+    void deadLetterOfAnEarlierReleaseIsSentIfCompactionHasRemovedItsRecord(boolean keyIsDeleted) {
+        StoredRecord deadLetter = env.deadLetters().get(0);
+        long oldMs = deadLetter.timestampMs();
         value(env.process.topics().delete(TOPIC));
         env.log.passes(Duration.ofMinutes(1));
         env.log.create(TOPIC.value(), 2, Map.of("cleanup.policy", "compact", "delete.retention.ms", "0"));
         Optional<Bytes> last = keyIsDeleted ? Optional.empty() : Optional.of(Bytes.utf8("newer"));
-        for (Optional<Bytes> value : List.of(letter.value(), last)) {
+        for (Optional<Bytes> value : List.of(deadLetter.value(), last)) {
             NewRecord loaded = new NewRecord(oldMs, Optional.of(Bytes.utf8("k")), value, List.of());
             value(TopicEnvironment.produce(env.process, 0, BatchWriter.plain(List.of(loaded), Optional.empty())));
         }
@@ -220,7 +220,7 @@ final class SubscriptionDeletionTest {
             env.log.runDue(StoreInterceptor.NONE);
         }
         assertThat(TopicEnvironment.readFrom(env.process, 0, 0)).hasSize(keyIsDeleted ? 0 : 1);
-        appendAsAnEarlierRelease(letter, oldMs);
+        appendAsAnEarlierRelease(deadLetter, oldMs);
 
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();
@@ -228,12 +228,12 @@ final class SubscriptionDeletionTest {
         assertThat(env.calls).containsExactly(List.of("a"));
     }
 
-    private void appendAsAnEarlierRelease(StoredRecord letter, long timestampMs) {
+    private void appendAsAnEarlierRelease(StoredRecord deadLetter, long timestampMs) {
         NewRecord withoutId = new NewRecord(
                 timestampMs,
-                letter.key(),
-                letter.value(),
-                letter.headers().stream()
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers().stream()
                         .filter(header -> !header.name().endsWith("topic-id"))
                         .toList());
         value(TopicEnvironment.produce(
@@ -247,7 +247,7 @@ final class SubscriptionDeletionTest {
         env.append(1, "c", "d", "e");
         env.answer(values -> {
             env.process.topics().delete(TOPIC);
-            return new Answer.Handled();
+            return new Response.Handled();
         });
 
         env.deliver();
@@ -260,7 +260,7 @@ final class SubscriptionDeletionTest {
     void deletionOfTheDeadLettersStopsARunningRedrive() {
         env.answer(values -> {
             env.process.topics().delete(DEAD);
-            return new Answer.Handled();
+            return new Response.Handled();
         });
 
         env.deliver();
@@ -272,12 +272,12 @@ final class SubscriptionDeletionTest {
     void pauseHoldsARunningRedriveUntilTheResume() {
         env.answer(values -> {
             value(env.process.subscriptions().pause(TOPIC, NAME));
-            return new Answer.Handled();
+            return new Response.Handled();
         });
         env.deliver();
         env.passes(Duration.ofMinutes(10));
         assertThat(env.calls).containsExactly(List.of("a"));
-        env.answer(values -> new Answer.Handled());
+        env.answer(values -> new Response.Handled());
 
         value(env.process.subscriptions().resume(TOPIC, NAME));
         env.deliver();

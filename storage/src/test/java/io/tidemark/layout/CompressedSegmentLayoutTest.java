@@ -96,7 +96,7 @@ final class CompressedSegmentLayoutTest {
         assertThat(new StoredItemExample(TimeIndexEntry.key(PARTITION, 3, 12), ENTRY.encode()))
                 .isEqualTo(golden);
         assertThat(TimeIndexEntry.decode(golden.key(), golden.item())).isEqualTo(ENTRY);
-        assertThat(((Places.InSegment) ENTRY.places().orElseThrow()).objectKey(PARTITION))
+        assertThat(((BatchLocations.InSegment) ENTRY.locations().orElseThrow()).objectKey(PARTITION))
                 .isEqualTo(MERGED.objectKey(PARTITION));
     }
 
@@ -128,7 +128,7 @@ final class CompressedSegmentLayoutTest {
                                 ItemSize.bytes(TimeIndexEntry.key(PARTITION, 1, entry.timestampMs()), entry.encode()))
                         .isLessThanOrEqualTo(1_024));
         assertThat(entries.stream()
-                        .flatMap(entry -> ((Places.InSegment) entry.places().orElseThrow()).spans().stream()))
+                        .flatMap(entry -> ((BatchLocations.InSegment) entry.locations().orElseThrow()).spans().stream()))
                 .containsExactlyElementsOf(spans);
     }
 

@@ -71,9 +71,9 @@ final class KeyIndexLayoutTest {
                         .collect(Collectors.toSet()))
                 .toList();
 
-        for (int room = 0; room < 1_024; room += 31) {
-            Bytes packed = PageKeyFilter.pack(references, room);
-            assertThat(packed.size()).isLessThanOrEqualTo(room);
+        for (int capacity = 0; capacity < 1_024; capacity += 31) {
+            Bytes packed = PageKeyFilter.pack(references, capacity);
+            assertThat(packed.size()).isLessThanOrEqualTo(capacity);
             assertThat(PageKeyFilter.unpack(packed, 16))
                     .zipSatisfy(
                             references, (filter, hashes) -> assertThat(hashes).allMatch(hash -> filter.mayHave(hash)));

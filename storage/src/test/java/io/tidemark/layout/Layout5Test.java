@@ -42,21 +42,21 @@ final class Layout5Test {
     }
 
     @Test
-    void erasureOrdersMatchGoldenFile() {
+    void erasureRequestsMatchGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(5, "erasure-orders.txt");
-        ErasureOrders item = new ErasureOrders(
-                1, List.of(new ErasureOrders.Order(2, 3, -1, 4), new ErasureOrders.Order(5, 6, 7, 8)), 9, 10);
+        ErasureRequests item = new ErasureRequests(
+                1, List.of(new ErasureRequests.ErasureRequest(2, 3, -1, 4), new ErasureRequests.ErasureRequest(5, 6, 7, 8)), 9, 10);
 
-        assertThat(new StoredItemExample(ErasureOrders.key(PARTITION), item.encode()))
+        assertThat(new StoredItemExample(ErasureRequests.key(PARTITION), item.encode()))
                 .isEqualTo(golden);
-        assertThat(ErasureOrders.decode(PARTITION, golden.item())).isEqualTo(item);
+        assertThat(ErasureRequests.decode(PARTITION, golden.item())).isEqualTo(item);
         assertThatThrownBy(
-                        () -> ErasureOrders.decode(PARTITION, golden.with("orders", ItemValue.of(Bytes.utf8("short")))))
+                        () -> ErasureRequests.decode(PARTITION, golden.with("orders", ItemValue.of(Bytes.utf8("short")))))
                 .isInstanceOf(UnreadableItemException.class);
     }
 
     @Test
-    void headStoresErasedOnlyAfterAnOrder() {
+    void headStoresErasedOnlyAfterAnErasureRequest() {
         Item plain = PartitionHead.empty(0).encode();
         Item erased = new StoredItemExample(PartitionHead.key(PARTITION), plain).with("erased", ItemValue.of(7));
 

@@ -33,7 +33,7 @@ final class TimeIndexEntryTest {
         List<Span> spans = List.of(
                 new Span(43, 58, 0, 16_214, 1_700_000_005_000L), new Span(75, 90, 32_428, 16_214, ENTRY.timestampMs()));
 
-        assertGolden("index-entry-with-spans.txt", new Places.InSegment(40, 43, object, spans));
+        assertGolden("index-entry-with-spans.txt", new BatchLocations.InSegment(40, 43, object, spans));
     }
 
     @Test
@@ -42,7 +42,7 @@ final class TimeIndexEntryTest {
         BatchReference run =
                 new BatchReference.Run(object, true, 300, 20_000, 999, 1_700_000_000_156L, ENTRY.timestampMs());
 
-        assertGolden("index-entry-with-references.txt", new Places.InPage(List.of(run)));
+        assertGolden("index-entry-with-references.txt", new BatchLocations.InPage(List.of(run)));
     }
 
     @Test
@@ -52,13 +52,13 @@ final class TimeIndexEntryTest {
         assertThat(List.of(1_700_000_005_000L, 1_700_000_005_001L))
                 .map(time -> TimeIndexEntry.decodeUpTo(golden.key(), golden.item(), time))
                 .map(entry ->
-                        ((Places.InSegment) entry.places().orElseThrow()).last().baseOffset())
+                        ((BatchLocations.InSegment) entry.locations().orElseThrow()).last().baseOffset())
                 .containsExactly(43L, 75L);
     }
 
-    private static void assertGolden(String file, Places places) {
+    private static void assertGolden(String file, BatchLocations locations) {
         StoredItemExample golden = StoredItemExample.read(file);
-        TimeIndexEntry entry = new TimeIndexEntry(ENTRY.timestampMs(), 43, -1, 40, Optional.of(places));
+        TimeIndexEntry entry = new TimeIndexEntry(ENTRY.timestampMs(), 43, -1, 40, Optional.of(locations));
 
         assertThat(entry.encode()).isEqualTo(golden.item());
         assertThat(TimeIndexEntry.decode(golden.key(), golden.item())).isEqualTo(entry);
@@ -68,13 +68,13 @@ final class TimeIndexEntryTest {
     }
 
     @Test
-    void placesCursorMatchesGoldenFile() {
+    void locationsCursorMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("places-cursor.txt");
-        PlacesCursor cursor = new PlacesCursor(3, 1_043);
+        BatchLocationsCursor cursor = new BatchLocationsCursor(3, 1_043);
 
-        assertThat(new StoredItemExample(PlacesCursor.key(PARTITION), cursor.encode()))
+        assertThat(new StoredItemExample(BatchLocationsCursor.key(PARTITION), cursor.encode()))
                 .isEqualTo(golden);
-        assertThat(PlacesCursor.decode(golden.key(), golden.item())).isEqualTo(cursor);
+        assertThat(BatchLocationsCursor.decode(golden.key(), golden.item())).isEqualTo(cursor);
     }
 
     @Test
@@ -99,7 +99,7 @@ final class TimeIndexEntryTest {
 
         TimeIndexEntry entry = TimeIndexEntry.of(page, large, large).orElseThrow();
 
-        assertThat(((Places.InPage) entry.places().orElseThrow()).references()).hasSizeGreaterThan(16);
+        assertThat(((BatchLocations.InPage) entry.locations().orElseThrow()).references()).hasSizeGreaterThan(16);
         assertThat(ItemSize.bytes(TimeIndexEntry.key(PARTITION, large, entry.timestampMs()), entry.encode()))
                 .isLessThanOrEqualTo(1_024);
     }

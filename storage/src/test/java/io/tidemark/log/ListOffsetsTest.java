@@ -232,7 +232,7 @@ final class ListOffsetsTest {
         int partitions = 2 * LookupRound.MAX_AT_ONCE + 1;
         env.create(many, partitions);
         for (int partition = 0; partition < partitions; partition++) {
-            // A record without a time has no place, so it takes a search.
+            // A record without a time has no batch location, so it takes a search.
             value(TopicEnvironment.produce(process, new TopicPartition(many, partition), plain("a", -1)));
         }
         List<Runnable> offered = new ArrayList<>();
@@ -255,8 +255,8 @@ final class ListOffsetsTest {
         assertThat(answers)
                 .hasSize(partitions)
                 .allMatch(answer -> value(answer).offset().isPresent());
-        int forPlaces = partitions - 1;
-        assertThat(seen.get(0)).isEqualTo(forPlaces + LookupRound.MAX_AT_ONCE - 1);
+        int forLocations = partitions - 1;
+        assertThat(seen.get(0)).isEqualTo(forLocations + LookupRound.MAX_AT_ONCE - 1);
     }
 
     @Test

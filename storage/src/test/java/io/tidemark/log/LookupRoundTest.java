@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests lookups in several partitions whose places cannot be used. */
+/** Tests lookups in several partitions whose batch locations cannot be used. */
 final class LookupRoundTest {
     private static final int PARTITIONS = 3;
     private static final long OFFSET = 7;
@@ -40,7 +40,7 @@ final class LookupRoundTest {
     }
 
     @Test
-    void throttledReadOfThePlacesStartsNoSearch() {
+    void throttledReadOfTheLocationsStartsNoSearch() {
         FaultInjector faults =
                 new FaultInjector().withCause(Kind.THROTTLED).fail(call -> call.kind() == CallType.GET_OBJECT);
 
@@ -63,8 +63,8 @@ final class LookupRoundTest {
     }
 
     @Test
-    void entryWithoutPlacesIsReadOnce() {
-        log.entries().stream().map(TimeIndexEntry::withoutPlaces).forEach(log::put);
+    void entryWithoutLocationsIsReadOnce() {
+        log.entries().stream().map(TimeIndexEntry::withoutLocations).forEach(log::put);
         FaultInjector calls = new FaultInjector();
 
         assertThat(lookUp(log.process(calls))).containsExactly(OFFSET, OFFSET, OFFSET);

@@ -9,7 +9,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
@@ -18,12 +18,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A topic whose stores belong to one process with steps. A process without steps is the judge of its answers. */
+/**
+ * A topic whose stores belong to one process with an in-memory time index. A process without that index is the judge of
+ * its answers.
+ */
 class OwnedLog extends TestEnvironment {
     static final long ROOMY_BYTES = 1 << 20;
 
     Topic topic;
-    TimeStepIndex steps;
+    InMemoryTimeIndex memoryIndex;
     TestProcess owner;
 
     OwnedLog(long seed, int partitions, Map<String, String> configs) {
@@ -34,11 +37,11 @@ class OwnedLog extends TestEnvironment {
 
     /** Replaces the owner. An empty hint stands for a crash. */
     final void start(Bytes hint, long limitBytes, StoreInterceptor calls) {
-        steps = new TimeStepIndex(items(calls), new MemoryBudget("time_steps", limitBytes));
+        memoryIndex = new InMemoryTimeIndex(items(calls), new MemoryBudget("time_steps", limitBytes));
         owner = new TestProcess(
-                LogStores.withTimeIndex(objects(calls), steps, environment()), TidemarkSettings.DEFAULT);
+                LogStores.withTimeIndex(objects(calls), memoryIndex, environment()), TidemarkSettings.DEFAULT);
         if (!hint.isEmpty()) {
-            steps.load(hint);
+            memoryIndex.load(hint);
         }
     }
 

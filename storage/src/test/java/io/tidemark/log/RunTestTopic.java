@@ -53,7 +53,7 @@ final class RunTestTopic extends SweepEnvironment {
 
     /** Stores the batches in one object, and returns the reference to them. */
     Run upload(List<Bytes> batches) {
-        BatchValidator validator = new BatchValidator(1 << 20, /* notesSteps= */ true);
+        BatchValidator validator = new BatchValidator(1 << 20, /* collectsTimeEntries= */ true);
         List<ValidatedBatch> valid = batches.stream()
                 .map(batch -> value(validator.prepare(batch, topic.config().batchRules(), Optional.empty(), now())))
                 .toList();

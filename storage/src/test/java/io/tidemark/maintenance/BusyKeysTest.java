@@ -15,7 +15,7 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreInterceptor;
-import io.tidemark.simulation.StoredPlaces;
+import io.tidemark.simulation.StoredBatchLocations;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -91,7 +91,7 @@ final class BusyKeysTest {
             assertThat(addSegments(SEGMENTS_A_DAY)).isLessThanOrEqualTo(pass + 1);
             assertThat(callsOfReads()).isLessThanOrEqualTo(reads);
             assertThat(log.segments()).hasSizeLessThanOrEqualTo(40);
-            assertThat(StoredPlaces.entries(log.items(), log.partition)).hasSizeLessThanOrEqualTo(40);
+            assertThat(StoredBatchLocations.entries(log.items(), log.partition)).hasSizeLessThanOrEqualTo(40);
         }
     }
 
@@ -131,6 +131,6 @@ final class BusyKeysTest {
 
         assertThat(joins).filteredOn(count -> count > 0).containsExactly(8, 8, 4);
         assertThat(log.segments()).hasSize(1);
-        assertThat(StoredPlaces.entries(log.items(), log.partition)).hasSize(1);
+        assertThat(StoredBatchLocations.entries(log.items(), log.partition)).hasSize(1);
     }
 }

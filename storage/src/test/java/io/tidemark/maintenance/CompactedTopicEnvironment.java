@@ -71,7 +71,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     private final Set<Long> markers = new HashSet<>();
     private final Set<Long> aborted = new HashSet<>();
     private final Map<ProducerEpoch, List<Long>> open = new HashMap<>();
-    private final Map<Optional<Bytes>, Long> orders = new HashMap<>();
+    private final Map<Optional<Bytes>, Long> requests = new HashMap<>();
     private long nextOffset;
 
     CompactedTopicEnvironment(long seed, String... configs) {
@@ -164,18 +164,18 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         return nextOffset++;
     }
 
-    /** Orders the erasure of a key's history, and returns the offset of the tombstone. */
+    /** Requests the erasure of a key's history, and returns the offset of the tombstone. */
     long erase(String key) {
         long offset = value(process().erasures().erase(ORDERS, Bytes.utf8(key), RequestDeadline.NONE));
         assertThat(offset).isEqualTo(nextOffset++);
         sent.addAll(fetchAll(offset, 1 << 20));
-        orders.put(Optional.of(Bytes.utf8(key)), offset);
+        requests.put(Optional.of(Bytes.utf8(key)), offset);
         return offset;
     }
 
     /** Returns whether an erasure must remove this record. */
-    boolean isOrdered(StoredRecord record) {
-        return record.offset() <= orders.getOrDefault(record.key(), -1L);
+    boolean isRequested(StoredRecord record) {
+        return record.offset() <= requests.getOrDefault(record.key(), -1L);
     }
 
     Set<ProducerEpoch> open() {

@@ -12,9 +12,9 @@ import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureOrders.Order;
-import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.ErasureRequests;
+import io.tidemark.layout.ErasureRequests.ErasureRequest;
+import io.tidemark.layout.ErasureRequests.State;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
@@ -80,16 +80,16 @@ final class EraseKeysStepTest {
         }
     }
 
-    private ErasureOrders stored() {
-        return ErasureOrders.read(log.items(), log.partition);
+    private ErasureRequests stored() {
+        return ErasureRequests.read(log.items(), log.partition);
     }
 
     private List<State> states() {
-        return stored().orders().stream().map(Order::state).toList();
+        return stored().requests().stream().map(ErasureRequest::state).toList();
     }
 
-    private void store(List<Order> orders) {
-        assertThat(ErasureOrders.update(log.items(), log.partition, log.environment(), old -> old.with(orders)))
+    private void store(List<ErasureRequest> requests) {
+        assertThat(ErasureRequests.update(log.items(), log.partition, log.environment(), old -> old.with(requests)))
                 .isPresent();
     }
 
@@ -97,7 +97,7 @@ final class EraseKeysStepTest {
         return log.runDue(StoreInterceptor.NONE);
     }
 
-    private ResultOrError<Long> order(StoreInterceptor calls) {
+    private ResultOrError<Long> request(StoreInterceptor calls) {
         return log.process(calls).erasures().erase(ORDERS, Bytes.utf8("k"), RequestDeadline.NONE);
     }
 
@@ -152,7 +152,7 @@ final class EraseKeysStepTest {
     void timeOfTheAppendNamesTheTombstoneToo() {
         log.append("k=v@1");
         log.configure("message.timestamp.type", "LogAppendTime");
-        order(new FaultInjector().beforeEach((call, number) -> log.passes(Duration.ofMillis(1))));
+        request(new FaultInjector().beforeEach((call, number) -> log.passes(Duration.ofMillis(1))));
 
         assertThat(runDue().failed()).isEmpty();
 
@@ -194,7 +194,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void stoppedPassGoesOnInsideAJoinAndKeepsTheTombstoneOfAnEarlierOrder() {
+    void stoppedPassGoesOnInsideAJoinAndKeepsTheTombstoneOfAnEarlierRequest() {
         log.append("k=v@1");
         log.erase("k");
         log.run(Set.of(SEAL, MERGE));
@@ -278,15 +278,15 @@ final class EraseKeysStepTest {
         }
     }
 
-    /** A restored table can have an order for an offset that another record takes. */
+    /** A restored table can have a request for an offset that another record takes. */
     @ParameterizedTest
     @ValueSource(strings = {"other@6", "other=value@5", "@5"})
-    void orderForAnotherRecordFailsOnceAndErasesNothing(String record) {
+    void requestForAnotherRecordFailsOnceAndErasesNothing(String record) {
         log.append("other=v@1", "k=v@1");
         log.append(record);
         long tombstone = log.erase("k");
         store(List.of(
-                new Order(2, 5, 0, log.clock().millis()), stored().orders().get(0)));
+                new ErasureRequest(2, 5, 0, log.clock().millis()), stored().requests().get(0)));
         log.passes(Duration.ofSeconds(1));
 
         assertThat(runDue().failed()).singleElement().asString().contains("offsets [2]");
@@ -300,12 +300,12 @@ final class EraseKeysStepTest {
         assertThat(log.existingOffsets()).containsExactly(0L, 2L);
     }
 
-    /** After a restore, an order can name an offset that now has an earlier record of the same key. */
+    /** After a restore, a request can name an offset that now has an earlier record of the same key. */
     @ParameterizedTest
     @CsvSource({"k=v@1, 1", "k@1, -1"})
-    void recordAtTheOffsetOfAnOrderFromAnotherHistoryIsErasedToo(String record, long next) {
+    void recordAtTheOffsetOfARequestFromAnotherHistoryIsErasedToo(String record, long next) {
         log.append(record);
-        store(List.of(new Order(0, 5, next, log.clock().millis())));
+        store(List.of(new ErasureRequest(0, 5, next, log.clock().millis())));
         long tombstone = log.erase("k");
 
         runDue();
@@ -314,9 +314,9 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void finishedOrderFromAnotherHistoryRemovesNoRecord() {
+    void finishedRequestFromAnotherHistoryRemovesNoRecord() {
         log.append("other@1");
-        store(List.of(new Order(0, 5, 1, log.clock().millis())));
+        store(List.of(new ErasureRequest(0, 5, 1, log.clock().millis())));
         log.erase("k");
 
         log.live(DAY.multipliedBy(2));
@@ -326,9 +326,9 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void newOrderReplacesOneFromAnotherHistoryAtItsOffset() {
+    void newRequestReplacesOneFromAnotherHistoryAtItsOffset() {
         log.append("k=v@1");
-        store(List.of(new Order(1, 5, 2, log.clock().millis())));
+        store(List.of(new ErasureRequest(1, 5, 2, log.clock().millis())));
 
         log.erase("k");
 
@@ -336,27 +336,27 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void orderNamesOnlyASingleRecordWithoutAProducerAtItsOffsetAndTime() {
+    void requestNamesOnlyASingleRecordWithoutAProducerAtItsOffsetAndTime() {
         NewRecord tombstone = new NewRecord(5, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of());
         Bytes one = BatchWriter.plain(List.of(tombstone), Optional.empty());
         Bytes two = BatchWriter.plain(List.of(tombstone, tombstone), Optional.empty());
         Bytes ofAProducer =
                 BatchWriter.plain(List.of(tombstone), Optional.of(new ProducerIdAndSequence(7, (short) 0, 0)));
-        Order order = new Order(3, 5, 0, 5);
+        ErasureRequest request = new ErasureRequest(3, 5, 0, 5);
 
-        assertThat(order.names(StoredBatch.at(3, one))).isTrue();
+        assertThat(request.names(StoredBatch.at(3, one))).isTrue();
         assertThat(List.of(StoredBatch.at(2, two), StoredBatch.at(3, two), StoredBatch.at(3, ofAProducer)))
-                .noneMatch(order::names);
+                .noneMatch(request::names);
     }
 
     @Test
-    void lateRunNeitherLowersTheProgressOfAnOrderNorChangesItsOutcome() {
-        Order atItsTombstone = new Order(3, 5, 3, 5);
-        Order erased = atItsTombstone.cleanBelow(4, 6);
-        Order failed = atItsTombstone.failed(6);
+    void lateRunNeitherLowersTheProgressOfARequestNorChangesItsOutcome() {
+        ErasureRequest atItsTombstone = new ErasureRequest(3, 5, 3, 5);
+        ErasureRequest erased = atItsTombstone.cleanBelow(4, 6);
+        ErasureRequest failed = atItsTombstone.failed(6);
 
         assertThat(List.of(atItsTombstone, erased, failed))
-                .map(Order::state)
+                .map(ErasureRequest::state)
                 .containsExactly(State.RUNNING, State.ERASED, State.FAILED);
         assertThat(atItsTombstone.cleanBelow(2, 7)).isEqualTo(atItsTombstone);
         assertThat(erased.failed(7)).isEqualTo(erased);
@@ -364,7 +364,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void orderWaitsUntilItsTombstoneIsInASegment() {
+    void requestWaitsUntilItsTombstoneIsInASegment() {
         log.append("k=v@1");
         log.merge();
         log.erase("k");
@@ -375,7 +375,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void orderAtTheLogStartRemovesItsTombstone() {
+    void requestAtTheLogStartRemovesItsTombstone() {
         log.append("k=v@1");
         log.deleteBefore(log.erase("k"));
 
@@ -403,7 +403,7 @@ final class EraseKeysStepTest {
     /** The sweep stops a swap in this way. The first write stores the item, and the last one removes the tombstone. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void swapThatIsRefusedIsRepeatedBeforeTheOrderGoesOn(int write) {
+    void swapThatIsRefusedIsRepeatedBeforeTheRequestGoesOn(int write) {
         log.configure("delete.retention.ms", "0");
         log.append("k=v@1", "stays=v@1");
         log.erase("k");
@@ -424,7 +424,7 @@ final class EraseKeysStepTest {
 
     /** The key files have the hash of the key until they are built again. */
     @Test
-    void orderDoesNotEndIfAnotherRunWritesTheListOfKeyFilesFirst() {
+    void requestDoesNotEndIfAnotherRunWritesTheListOfKeyFilesFirst() {
         log.append("k=v@1", "stays=v@1");
         log.erase("k");
         log.live(Duration.ofHours(2));
@@ -442,7 +442,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void orderBelowTheLogStartEnds() {
+    void requestBelowTheLogStartEnds() {
         log.append("k=v@1");
         log.erase("k");
         log.append("k=later@1");
@@ -456,7 +456,7 @@ final class EraseKeysStepTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void orderWhoseTombstoneACompactionHasRemovedEndsWithoutAFailure(boolean compactionStops) {
+    void requestWhoseTombstoneACompactionHasRemovedEndsWithoutAFailure(boolean compactionStops) {
         log.append("k=v@1");
         log.erase("k");
         log.merge();
@@ -488,7 +488,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void timeIndexGetsThePlacesOfTheNewSegment() {
+    void timeIndexGetsTheLocationsOfTheNewSegment() {
         log.append("other=v@1", "k=v@2", "other=v@3");
         log.merge();
         log.live(Duration.ofHours(1));
@@ -500,12 +500,12 @@ final class EraseKeysStepTest {
         assertThat(log.itemsOf(log.partition))
                 .filteredOn(entry -> entry.key().sortKey().startsWith("I"))
                 .anyMatch(entry ->
-                        TimeIndexEntry.decode(entry.key(), entry.item()).hasPlacesIn(first));
+                        TimeIndexEntry.decode(entry.key(), entry.item()).hasLocationsIn(first));
     }
 
     /** The maintenance of 0.9.0 takes the entries of the queue, and sees nothing to do. */
     @Test
-    void sweepQueuesAPartitionThatHasOrders() {
+    void sweepQueuesAPartitionThatHasErasureRequests() {
         log.append("k=v@1");
         log.merge();
         log.erase("k");
@@ -523,7 +523,7 @@ final class EraseKeysStepTest {
     }
 
     @Test
-    void partitionWithoutAnOrderCostsNoRequestAndANullValueErasesNothing() {
+    void partitionWithoutAnErasureCostsNoRequestAndANullValueErasesNothing() {
         log.append("k=v@1", "k@2");
         FaultInjector calls = new FaultInjector();
 
@@ -532,37 +532,37 @@ final class EraseKeysStepTest {
             log.runDue(calls);
         }
 
-        assertThat(calls.calls()).isNotEmpty().noneMatch(call -> call.isFor(ErasureOrders.key(log.partition)));
+        assertThat(calls.calls()).isNotEmpty().noneMatch(call -> call.isFor(ErasureRequests.key(log.partition)));
         assertThat(log.existingOffsets()).containsExactly(0L, 1L);
         assertThat(log.offsets().cleaned()).isZero();
     }
 
     @Test
-    void orderAboveTheLimitIsRefusedWithoutATombstone() {
-        store(LongStream.range(0, ErasureOrders.MAX_ORDERS - 1)
-                .mapToObj(i -> new Order(100 + i, 1, 0, 1))
+    void requestAboveTheLimitIsRefusedWithoutATombstone() {
+        store(LongStream.range(0, ErasureRequests.MAX_REQUESTS - 1)
+                .mapToObj(i -> new ErasureRequest(100 + i, 1, 0, 1))
                 .toList());
-        assertThat(order(StoreInterceptor.NONE)).isEqualTo(ResultOrError.of(0L));
+        assertThat(request(StoreInterceptor.NONE)).isEqualTo(ResultOrError.of(0L));
 
-        assertThat(order(StoreInterceptor.NONE)).asString().contains("2000 unfinished erasures");
+        assertThat(request(StoreInterceptor.NONE)).asString().contains("2000 unfinished erasures");
         assertThat(log.offsets().high()).isOne();
     }
 
     @Test
-    void orderFailsIfOthersReachTheLimitAfterItsCheck() {
+    void requestFailsIfOthersReachTheLimitAfterItsCheck() {
         FaultInjector calls = new FaultInjector()
                 .beforeFirst(
                         StoreCall::isHeadUpdate,
-                        () -> store(LongStream.range(0, ErasureOrders.MAX_ORDERS)
-                                .mapToObj(i -> new Order(100 + i, 1, 0, 1))
+                        () -> store(LongStream.range(0, ErasureRequests.MAX_REQUESTS)
+                                .mapToObj(i -> new ErasureRequest(100 + i, 1, 0, 1))
                                 .toList()));
 
-        assertThat(order(calls)).asString().contains("2000 unfinished erasures");
+        assertThat(request(calls)).asString().contains("2000 unfinished erasures");
     }
 
     @ParameterizedTest
     @CsvSource({"true, UNKNOWN_TOPIC_OR_PARTITION", "false, KAFKA_STORAGE_ERROR"})
-    void orderSaysAtOnceWhyTheHeadIsGoneAfterTheTombstone(boolean isDeleted, String error) {
+    void requestSaysAtOnceWhyTheHeadIsGoneAfterTheTombstone(boolean isDeleted, String error) {
         ItemKey head = PartitionHead.key(log.partition);
         FaultInjector calls = new FaultInjector();
         AtomicInteger callsUntilLoss = new AtomicInteger();
@@ -575,16 +575,16 @@ final class EraseKeysStepTest {
             }
         });
 
-        assertThat(order(calls)).asString().contains(error).doesNotContain("other requests");
+        assertThat(request(calls)).asString().contains(error).doesNotContain("other requests");
         assertThat(calls.calls().stream().skip(callsUntilLoss.get()))
                 .filteredOn(call -> call.isFor(head))
                 .hasSize(1);
         assertThat(states()).isEmpty();
     }
 
-    /** Maintenance looks for orders only if the head announces them. */
+    /** Maintenance looks for requests only if the head announces them. */
     @Test
-    void orderFailsIfTheHeadDoesNotTakeItsAnnouncement() {
+    void requestFailsIfTheHeadDoesNotTakeItsAnnouncement() {
         ItemStore refusing = new ForwardingItemStore(log.items()) {
             @Override
             public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
@@ -604,7 +604,7 @@ final class EraseKeysStepTest {
 
     @Test
     @Exhaustive
-    void ordersThatMeetAreBothStored() {
+    void requestsThatMeetAreBothStored() {
         for (int at = 1; ; at++) {
             log = newLog();
             log.append("k=v@1", "other=v@1", "stays=v@1");
@@ -613,7 +613,7 @@ final class EraseKeysStepTest {
                             at,
                             () -> CompactedTopicEnvironment.value(
                                     log.process().erasures().erase(ORDERS, Bytes.utf8("other"), RequestDeadline.NONE)));
-            assertThat(order(calls)).isInstanceOf(ResultOrError.Success.class);
+            assertThat(request(calls)).isInstanceOf(ResultOrError.Success.class);
             if (!calls.triggered()) {
                 assertThat(at).isGreaterThan(8);
                 return;
@@ -633,8 +633,8 @@ final class EraseKeysStepTest {
             log = newLog();
             log.append("k=v@1", "stays=v@1");
             FaultInjector calls = new FaultInjector().lose(at, loss);
-            if (order(calls) instanceof ResultOrError.Failure) {
-                CompactedTopicEnvironment.value(order(StoreInterceptor.NONE));
+            if (request(calls) instanceof ResultOrError.Failure) {
+                CompactedTopicEnvironment.value(request(StoreInterceptor.NONE));
             }
             calls.applyLateCalls();
 

@@ -132,7 +132,7 @@ final class LogWithStoreCallCounter {
     List<TimeIndexEntry> entries(long version) {
         return env.itemsOf(env.partition).stream()
                 .filter(entry -> entry.key().sortKey().startsWith("I" + version + "#"))
-                .map(entry -> TimeIndexEntry.decode(entry.key(), entry.item()).withoutPlaces())
+                .map(entry -> TimeIndexEntry.decode(entry.key(), entry.item()).withoutLocations())
                 .toList();
     }
 

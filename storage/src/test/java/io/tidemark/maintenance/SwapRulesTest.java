@@ -21,7 +21,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
-import io.tidemark.simulation.StoredPlaces;
+import io.tidemark.simulation.StoredBatchLocations;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.SilencedLogger;
@@ -130,9 +130,9 @@ final class SwapRulesTest {
         assertThat(calls.calls())
                 .filteredOn(COMMIT.or(PUT_SEGMENT).or(DELETE_SEGMENT))
                 .hasSize(5 + 2);
-        assertThat(StoredPlaces.entries(log.items(), log.partition))
+        assertThat(StoredBatchLocations.entries(log.items(), log.partition))
                 .singleElement()
-                .matches(entry -> entry.hasPlacesIn(log.segments().get(0)));
+                .matches(entry -> entry.hasLocationsIn(log.segments().get(0)));
         assertSound("joined");
     }
 
@@ -490,7 +490,7 @@ final class SwapRulesTest {
 
         assertThat(begins()).containsExactly(0L, 5L);
         assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isForObjects);
-        assertThat(StoredPlaces.entries(log.items(), log.partition)).hasSize(2);
+        assertThat(StoredBatchLocations.entries(log.items(), log.partition)).hasSize(2);
     }
 
     @Test

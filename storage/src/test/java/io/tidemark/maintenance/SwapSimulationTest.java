@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.ops.audit.AuditRule;
@@ -70,7 +70,7 @@ final class SwapSimulationTest {
     }
 
     @Test
-    void erasuresRemoveExactlyTheOrderedRecords() throws InterruptedException {
+    void erasuresRemoveExactlyTheRequestedRecords() throws InterruptedException {
         List<Integer> erased = new ArrayList<>();
         SeededTestRunner.forEach(4, 60, seed -> {
             Simulation simulation = new Simulation(seed, /* erases= */ true);
@@ -138,7 +138,7 @@ final class SwapSimulationTest {
                     .allMatch(finding -> finding.rule() == AuditRule.ORPHANS_ARE_DELETED
                             || finding.detail().endsWith(".keys is damaged"));
             erasedUnderFaults = (int) gone.stream()
-                    .filter(record -> log.isOrdered(record)
+                    .filter(record -> log.isRequested(record)
                             && record.offset() >= log.offsets().low())
                     .count();
             log.open().forEach(producer -> log.end(producer, true));
@@ -167,8 +167,8 @@ final class SwapSimulationTest {
         }
 
         private void checkErasures() {
-            assertThat(existing()).noneMatch(log::isOrdered);
-            assertThat(ErasureOrders.read(log.items(), log.partition).orders()).isEmpty();
+            assertThat(existing()).noneMatch(log::isRequested);
+            assertThat(ErasureRequests.read(log.items(), log.partition).requests()).isEmpty();
             log.setPolicy("compact");
             for (int run = 0; run < 3; run++) {
                 log.passes(Duration.ofHours(25));
@@ -359,7 +359,7 @@ final class SwapSimulationTest {
             Set<StoredRecord> existing = Set.copyOf(existing());
             assertThat(existing).noneMatch(gone::contains);
             assertThat(compacts ? log.requiredRecords() : log.sentRecords())
-                    .allMatch(record -> existing.contains(record) || log.isOrdered(record));
+                    .allMatch(record -> existing.contains(record) || log.isRequested(record));
             seen.addAll(existing);
             seen.stream().filter(record -> !existing.contains(record)).forEach(gone::add);
         }

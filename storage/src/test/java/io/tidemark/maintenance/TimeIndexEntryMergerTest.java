@@ -2,7 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -47,7 +47,7 @@ final class TimeIndexEntryMergerTest {
                 1,
                 0,
                 blocks);
-        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size(), Lanes.ONE).mergeIntoOne();
+        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size(), ParallelLoop.ONE).mergeIntoOne();
     }
 
     private List<BatchReferencePage> merged() {

@@ -155,14 +155,14 @@ final class ModelLog implements ComparedLog {
                 return FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE);
             }
             List<Bytes> fetched = new ArrayList<>();
-            long room = maxSizeBytes;
+            long capacity = maxSizeBytes;
             for (int i = 0; i < batches.size(); i++) {
                 long end = i + 1 < batches.size() ? baseOffsets.get(i + 1) : highWatermark;
                 if (end <= offset) {
                     continue;
                 }
-                room -= batches.get(i).size();
-                if (room < 0 && !fetched.isEmpty()) {
+                capacity -= batches.get(i).size();
+                if (capacity < 0 && !fetched.isEmpty()) {
                     break;
                 }
                 fetched.add(batches.get(i));

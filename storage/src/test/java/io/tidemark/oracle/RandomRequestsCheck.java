@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * must be equal, except for the intended differences in {@link IntendedDifferenceFilter}. Used by one thread.
  */
 final class RandomRequestsCheck {
-    private static final int QUESTIONS_EVERY_BATCHES = 25;
+    private static final int QUERIES_EVERY_BATCHES = 25;
     private static final int MAX_TIMESTAMPS_ASKED = 12;
     private static final int MAX_TIMESTAMPS_ASKED_AT_THE_END = 60;
     private static final int FETCHES = 4;
@@ -80,7 +80,7 @@ final class RandomRequestsCheck {
             if (calls.random().nextInt(20) == 0) {
                 index.disturb();
             }
-            if (batches - askedAt >= QUESTIONS_EVERY_BATCHES) {
+            if (batches - askedAt >= QUERIES_EVERY_BATCHES) {
                 ask(MAX_TIMESTAMPS_ASKED);
                 askedAt = batches;
             }
@@ -137,12 +137,12 @@ final class RandomRequestsCheck {
         long offset =
                 calls.deletionOffset(model.logStartOffset(topic, partition), model.highWatermark(topic, partition));
         DeleteRecordsOutcome expected = model.deleteRecords(topic, partition, offset);
-        String question = "delete " + partition + " to " + offset + ", " + this;
+        String query = "delete " + partition + " to " + offset + ", " + this;
         broker.ifPresent(kafka -> assertThat(kafka.deleteRecords(topic, partition, offset))
-                .as("broker, " + question)
+                .as("broker, " + query)
                 .isEqualTo(expected));
         assertThat(tidemark.deleteRecords(topic, partition, offset))
-                .as(question)
+                .as(query)
                 .isEqualTo(expected);
     }
 
@@ -181,12 +181,12 @@ final class RandomRequestsCheck {
 
     private void fetch(int partition, long offset, int maxSizeBytes) {
         FetchOutcome expected = model.fetch(topic, partition, offset, maxSizeBytes);
-        String question = "fetch " + partition + " from " + offset + ", " + maxSizeBytes + " bytes, " + this;
+        String query = "fetch " + partition + " from " + offset + ", " + maxSizeBytes + " bytes, " + this;
         broker.ifPresent(kafka -> assertThat(kafka.fetch(topic, partition, offset, maxSizeBytes))
-                .as("broker, " + question)
+                .as("broker, " + query)
                 .isEqualTo(expected));
         assertThat(tidemark.fetch(topic, partition, offset, maxSizeBytes))
-                .as(question)
+                .as(query)
                 .isEqualTo(expected);
     }
 

@@ -27,7 +27,7 @@ final class RandomRequestsWithFaultsCheck {
 
     private static final Set<Errors> OUTAGES = Set.of(UNKNOWN, Errors.KAFKA_STORAGE_ERROR);
     private static final int[] FAULT_ONE_IN = {4, 10, 30, 100};
-    private static final int QUESTIONS_EVERY_STEPS = 10;
+    private static final int QUERIES_EVERY_STEPS = 10;
     private static final int MANY_BYTES = 1 << 20;
 
     private final long seed;
@@ -67,7 +67,7 @@ final class RandomRequestsWithFaultsCheck {
             if (calls.random().nextInt(20) == 0) {
                 delete(calls.random().nextInt(calls.partitions()));
             }
-            if (step % QUESTIONS_EVERY_STEPS == 0) {
+            if (step % QUERIES_EVERY_STEPS == 0) {
                 ask(faulty);
             }
         }

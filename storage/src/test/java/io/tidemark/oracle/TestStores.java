@@ -7,7 +7,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.SizeRoutingObjectStore;
-import io.tidemark.partition.TimeStepIndex;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;
@@ -52,9 +52,11 @@ record TestStores(ObjectStore objects, ItemStore items, Function<TestProcess, Co
         return new TestStores(store.objects(), store.items());
     }
 
-    /** Returns these stores as a server sees them that owns them, and so answers lookups from steps. */
-    TestStores withSteps() {
-        return new TestStores(objects, new TimeStepIndex(items, new MemoryBudget("time_steps", 1 << 20)), access);
+    /**
+     * Returns these stores as a server sees them that owns them, and so answers lookups from an in-memory time index.
+     */
+    TestStores withMemoryIndex() {
+        return new TestStores(objects, new InMemoryTimeIndex(items, new MemoryBudget("time_steps", 1 << 20)), access);
     }
 
     TestStores withAccess(Function<TestProcess, ComparedLog> newAccess) {
@@ -97,7 +99,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<TestProcess, Co
     /** Returns a new Tidemark instance on these stores. Its caches are empty, as after the start of a process. */
     TestProcess tidemark(Clock clock, long seed) {
         RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(seed), duration -> {}, CALLER);
-        LogStores stores = items instanceof TimeStepIndex index
+        LogStores stores = items instanceof InMemoryTimeIndex index
                 ? LogStores.withTimeIndex(objects, index, environment)
                 : LogStores.of(objects, items, environment);
         return new TestProcess(stores, TidemarkSettings.DEFAULT);

@@ -46,7 +46,7 @@ final class TailSealerTest {
         assertThat(after.timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(300, 1, 0));
         assertThat(page(0)).isEqualTo(new BatchReferencePage(0, before.tail()));
         assertThat(log().entries())
-                .map(TimeIndexEntry::withoutPlaces)
+                .map(TimeIndexEntry::withoutLocations)
                 .containsExactly(new TimeIndexEntry(300, 0, -1, 0));
     }
 
@@ -61,7 +61,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(log().entries())
-                .map(TimeIndexEntry::withoutPlaces)
+                .map(TimeIndexEntry::withoutLocations)
                 .containsExactly(new TimeIndexEntry(500, 0, -1, 0), new TimeIndexEntry(900, 4, 500, 0));
     }
 
@@ -129,7 +129,7 @@ final class TailSealerTest {
         assertThat(env.head(0).offsets().sealed()).isEqualTo(1);
         assertThat(env.head(0).tail()).hasSize(2);
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
-        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(300, 0, -1, 0));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutLocations).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertConsistent();
     }
 
@@ -142,7 +142,7 @@ final class TailSealerTest {
 
         seal.seal(partition, env.head(0));
 
-        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(300, 0, -1, 0));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutLocations).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
         assertConsistent();
     }
@@ -203,7 +203,7 @@ final class TailSealerTest {
 
         append(400);
         seal.seal(partition, env.head(0));
-        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(500, 1, -1, 2));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutLocations).contains(new TimeIndexEntry(500, 1, -1, 2));
         assertConsistent();
     }
 

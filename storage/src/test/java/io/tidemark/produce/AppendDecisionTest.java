@@ -18,7 +18,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.record.ProducerIdAndSequence;
-import io.tidemark.record.TimeSteps;
+import io.tidemark.record.TimeEntries;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.topic.DroppedOffsets;
 import io.tidemark.topic.Topic;
@@ -254,7 +254,7 @@ final class AppendDecisionTest {
                         Optional.empty(),
                         idAndSequence,
                         transactional,
-                        new TimeSteps(-1)),
+                        new TimeEntries(-1)),
                 new PendingBatch.Client(Optional.empty(), true, RequestDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;

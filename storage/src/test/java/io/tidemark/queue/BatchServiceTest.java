@@ -319,7 +319,7 @@ final class BatchServiceTest {
 
     @Test
     void rejectedRecordBecomesADeadLetter() {
-        log.configure("errors.deadletterqueue.topic.name", QueueTestLog.LETTERS);
+        log.configure("errors.deadletterqueue.topic.name", QueueTestLog.DEAD_LETTERS);
         appendBatches(1, 2);
         BatchDelivery delivery = exchange(about(2));
 
@@ -327,7 +327,7 @@ final class BatchServiceTest {
 
         assertThat(lag()).isZero();
         assertThat(value(log.process
-                                .status(List.of(new TopicPartition(QueueTestLog.LETTERS, 0)))
+                                .status(List.of(new TopicPartition(QueueTestLog.DEAD_LETTERS, 0)))
                                 .get(0))
                         .offsets()
                         .highWatermark())

@@ -5,7 +5,7 @@ import static io.tidemark.queue.Acknowledgement.Type.ACCEPT;
 import static io.tidemark.queue.Acknowledgement.Type.REJECT;
 import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
 import static io.tidemark.queue.QueueTestLog.EXPIRY;
-import static io.tidemark.queue.QueueTestLog.LETTERS;
+import static io.tidemark.queue.QueueTestLog.DEAD_LETTERS;
 import static io.tidemark.queue.QueueTestLog.QUEUE;
 import static io.tidemark.queue.QueueTestLog.all;
 import static io.tidemark.queue.QueueTestLog.offsets;
@@ -41,10 +41,10 @@ final class DeadLetterWriterTest {
     }
 
     @Test
-    void letterWhoseRepairKeepsFailingStaysOpenAndComesEveryQuarterOfAnHour() {
+    void deadLetterWhoseRepairKeepsFailingStaysOpenAndComesEveryQuarterOfAnHour() {
         log.append(0, 1);
         log.acknowledge(say(REJECT, log.receive(1)));
-        QueueName repair = new QueueName(LETTERS, QUEUE.group());
+        QueueName repair = new QueueName(DEAD_LETTERS, QUEUE.group());
         value(log.admin.create(repair, Optional.of(QueueEntry.EARLIEST), List.of()));
 
         for (int delivery = 1; delivery <= 20; delivery++) {
@@ -67,7 +67,7 @@ final class DeadLetterWriterTest {
         Received last = value(log.queues.receive(repair, all(), page(1, 1 << 20)));
         value(log.queues.acknowledge(repair, all(say(REJECT, last))));
         assertThat(value(log.admin.describe(repair)).lag()).isZero();
-        assertThat(letters(log)).hasSize(1);
+        assertThat(deadLetters(log)).hasSize(1);
     }
 
     @Test
@@ -78,7 +78,7 @@ final class DeadLetterWriterTest {
 
         log.acknowledge(say(REJECT, got, 1L), say(ACCEPT, got));
 
-        assertThat(letters(log))
+        assertThat(deadLetters(log))
                 .containsExactly(new StoredRecord(
                         0,
                         log.env.clock().millis(),
@@ -100,19 +100,19 @@ final class DeadLetterWriterTest {
     }
 
     @Test
-    void letterHasNoContentUnlessTheGroupAsksForIt() {
+    void deadLetterHasNoContentUnlessTheGroupAsksForIt() {
         log.configure("errors.deadletterqueue.copy.record.enable", false);
         log.append(0, 1);
 
         log.acknowledge(say(REJECT, log.receive(1)));
 
-        assertThat(letters(log))
+        assertThat(deadLetters(log))
                 .singleElement()
-                .satisfies(letter -> assertThat(letter.value()).isEmpty());
+                .satisfies(deadLetter -> assertThat(deadLetter.value()).isEmpty());
     }
 
     @Test
-    void recordThatCrashesItsWorkersBecomesALetterWithoutItsNeighbours() {
+    void recordThatCrashesItsWorkersBecomesADeadLetterWithoutItsNeighbours() {
         log.append(0, 3);
 
         for (int i = 0; i < 20; i++) {
@@ -123,9 +123,9 @@ final class DeadLetterWriterTest {
             log.env.passes(EXPIRY);
         }
 
-        assertThat(letters(log))
+        assertThat(deadLetters(log))
                 .singleElement()
-                .satisfies(letter -> assertThat(letter.headers())
+                .satisfies(deadLetter -> assertThat(deadLetter.headers())
                         .contains(
                                 header("__dlq.errors.offset", "1"),
                                 header("__dlq.errors.delivery.count", "5"),
@@ -135,7 +135,7 @@ final class DeadLetterWriterTest {
 
     @ParameterizedTest
     @EnumSource(Stop.class)
-    void crashAtAnyCallOfARejectionLosesNoLetter(Stop stop) {
+    void crashAtAnyCallOfARejectionLosesNoDeadLetter(Stop stop) {
         boolean hasCrashed = true;
         for (int call = 1; hasCrashed; call++) {
             QueueTestLog each = withDeadLetters();
@@ -145,36 +145,36 @@ final class DeadLetterWriterTest {
             each.env.process(crash).queues().acknowledge(QUEUE, all(say(REJECT, got)));
             hasCrashed = crash.triggered();
 
-            // The creation of the letters' topic may have stopped half way, which blocks its name for a while.
+            // The creation of the dead letters' topic may have stopped half way, which blocks its name for a while.
             each.env.passes(Duration.ofHours(1));
             Received again = each.receive(1);
             if (!again.records().isEmpty()) {
                 each.acknowledge(say(REJECT, again));
             }
 
-            assertThat(letters(each)).as("call %d", call).hasSizeBetween(1, 2);
+            assertThat(deadLetters(each)).as("call %d", call).hasSizeBetween(1, 2);
             assertThat(each.status().lag()).as("call %d", call).isZero();
         }
     }
 
     @Test
-    void recordStaysDeadUntilItsTopicTakesTheLetter() {
-        log.env.create(LETTERS.value(), 1, Map.of("max.message.bytes", "1000"));
+    void recordStaysDeadUntilItsTopicTakesTheDeadLetter() {
+        log.env.create(DEAD_LETTERS.value(), 1, Map.of("max.message.bytes", "1000"));
         log.append(log.sized(2_000));
 
         assertThat(log.acknowledge(say(REJECT, log.receive(1)))).containsExactly(APPLIED);
         assertThat(log.status().partitions()).containsExactly(new QueueStatus.Partition(0, 0, 1, 0, 1, 0, 0));
 
-        value(log.process.topics().alterConfigs(LETTERS, List.of(TopicConfigChange.set("max.message.bytes", "9000"))));
+        value(log.process.topics().alterConfigs(DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", "9000"))));
         log.env.passes(EXPIRY);
         assertThat(log.receive(1).records()).isEmpty();
-        assertThat(letters(log)).hasSize(1);
+        assertThat(deadLetters(log)).hasSize(1);
         assertThat(log.status().lag()).isZero();
     }
 
     @Test
     void largeLeaseIsCopiedInBatchesThatATopicWithDefaultsTakes() {
-        log.env.create(LETTERS.value(), 1, Map.of());
+        log.env.create(DEAD_LETTERS.value(), 1, Map.of());
         for (int i = 0; i < 8; i++) {
             log.append(log.sized(600_000));
         }
@@ -184,25 +184,25 @@ final class DeadLetterWriterTest {
         log.env.passes(EXPIRY);
         log.receive(1);
 
-        assertThat(letters(log)).hasSize(8);
+        assertThat(deadLetters(log)).hasSize(8);
     }
 
     @Test
-    void rejectedLetterOfTheSameGroupGetsNoCopy() {
+    void rejectedDeadLetterOfTheSameGroupGetsNoCopy() {
         log.append(0, 1);
         log.acknowledge(say(REJECT, log.receive(1)));
-        QueueName redrive = new QueueName(LETTERS, QUEUE.group());
+        QueueName redrive = new QueueName(DEAD_LETTERS, QUEUE.group());
         value(log.admin.create(redrive, Optional.of(QueueEntry.EARLIEST), List.of()));
 
-        Received letter = value(log.queues.receive(redrive, all(), page(1, 1_000)));
-        value(log.queues.acknowledge(redrive, all(say(REJECT, letter))));
+        Received deadLetter = value(log.queues.receive(redrive, all(), page(1, 1_000)));
+        value(log.queues.acknowledge(redrive, all(say(REJECT, deadLetter))));
 
-        assertThat(letters(log)).hasSize(1);
+        assertThat(deadLetters(log)).hasSize(1);
         assertThat(value(log.admin.describe(redrive)).lag()).isZero();
     }
 
     @Test
-    void eachLetterHasTheReasonOfTheAcknowledgementThatGaveItsRecordUp() {
+    void eachDeadLetterHasTheReasonOfTheAcknowledgementThatGaveItsRecordUp() {
         log.configure("share.delivery.count.limit", 2);
         log.append(0, 4);
         Received first = log.receive(4);
@@ -215,8 +215,8 @@ final class DeadLetterWriterTest {
                 because("first failure", say(RELEASE, first)));
         log.receive(1, because("second failure", say(RELEASE, log.receive(1))));
 
-        assertThat(letters(log))
-                .map(letter -> letter.headers().get(5).value().orElseThrow().utf8())
+        assertThat(deadLetters(log))
+                .map(deadLetter -> deadLetter.headers().get(5).value().orElseThrow().utf8())
                 .containsExactly("no item", "Offset rejected by client.", tooLong, "second failure");
     }
 
@@ -228,20 +228,20 @@ final class DeadLetterWriterTest {
 
         log.acknowledge(say(REJECT, log.receive(1)));
 
-        assertThat(letters(log))
+        assertThat(deadLetters(log))
                 .singleElement()
-                .satisfies(letter -> assertThat(letter.headers())
+                .satisfies(deadLetter -> assertThat(deadLetter.headers())
                         .contains(header("__dlq.errors.message", "Offset rejected by client.")));
     }
 
     @Test
-    void lettersWithLongReasonsFitIntoATopicWithDefaults() {
-        log.env.create(LETTERS.value(), 1, Map.of());
+    void deadLettersWithLongReasonsFitIntoATopicWithDefaults() {
+        log.env.create(DEAD_LETTERS.value(), 1, Map.of());
         log.append(0, 500);
 
         log.acknowledge(because("\u20AC".repeat(5_000), say(REJECT, log.receive(500))));
 
-        assertThat(letters(log)).hasSize(500);
+        assertThat(deadLetters(log)).hasSize(500);
     }
 
     private static Acknowledgement because(String reason, Acknowledgement plain) {
@@ -252,8 +252,8 @@ final class DeadLetterWriterTest {
         return new RecordHeader(name, Optional.of(Bytes.utf8(value)));
     }
 
-    private static List<StoredRecord> letters(QueueTestLog log) {
-        return log.env.fetch(new TopicPartition(LETTERS, 0), 0, 8 << 20).batches().stream()
+    private static List<StoredRecord> deadLetters(QueueTestLog log) {
+        return log.env.fetch(new TopicPartition(DEAD_LETTERS, 0), 0, 8 << 20).batches().stream()
                 .flatMap(batch -> batch.records().stream())
                 .toList();
     }

@@ -149,7 +149,7 @@ final class QueueServiceTest {
     @CsvSource({"3, true", "3, false", "4, true", "500, false"})
     void damagedBatchIsNeitherSkippedNorGivenUpUntilASeek(int limit, boolean hasDeadLetters) {
         if (hasDeadLetters) {
-            log.configure("errors.deadletterqueue.topic.name", QueueTestLog.LETTERS);
+            log.configure("errors.deadletterqueue.topic.name", QueueTestLog.DEAD_LETTERS);
         }
         for (int i = 0; i < 4; i++) {
             log.append(0, 3);
@@ -279,7 +279,7 @@ final class QueueServiceTest {
 
     @Test
     void listenerLearnsOfEachStoredEventOnceAlsoAfterAConflict() {
-        log.configure("errors.deadletterqueue.topic.name", QueueTestLog.LETTERS);
+        log.configure("errors.deadletterqueue.topic.name", QueueTestLog.DEAD_LETTERS);
         Map<QueueEvent, Long> counts = new EnumMap<>(QueueEvent.class);
         log.queues.onEvents((queue, event, offsets) -> counts.merge(event, offsets, Long::sum));
         log.append(0, 12);

@@ -38,7 +38,7 @@ import java.util.stream.LongStream;
 /** The topic {@code orders} with the queue {@code billing}, and a process whose store calls a test can break. */
 final class QueueTestLog {
     static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
-    static final TopicName LETTERS = new TopicName("dlq.billing");
+    static final TopicName DEAD_LETTERS = new TopicName("dlq.billing");
 
     /** After this time, a lock of the default duration can be taken. */
     static final Duration EXPIRY = Duration.ofMillis(32_001);

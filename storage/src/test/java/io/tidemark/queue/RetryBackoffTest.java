@@ -2,7 +2,7 @@ package io.tidemark.queue;
 
 import static io.tidemark.queue.Acknowledgement.Type.ACCEPT;
 import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
-import static io.tidemark.queue.QueueTestLog.LETTERS;
+import static io.tidemark.queue.QueueTestLog.DEAD_LETTERS;
 import static io.tidemark.queue.QueueTestLog.deliveryCounts;
 import static io.tidemark.queue.QueueTestLog.offsets;
 import static io.tidemark.queue.QueueTestLog.say;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RetryBackoffTest {
     private static QueueTestLog queue(int partitions, long backoffMs) {
         QueueTestLog log = new QueueTestLog(partitions).created();
-        log.configure("errors.deadletterqueue.topic.name", LETTERS);
+        log.configure("errors.deadletterqueue.topic.name", DEAD_LETTERS);
         log.configure("tidemark.retry.backoff.ms", backoffMs);
         return log;
     }

@@ -248,14 +248,14 @@ final class SharePlanTest {
 
     @ParameterizedTest
     @CsvSource({"NO_RECORD, 10 H1 H1 H1, 0", "COPIED, 10 X1 X1 X1, 1"})
-    void correctionCountsDeletedOffsetsAsSkipped(Correction.Reason reason, String before, long letters) {
+    void correctionCountsDeletedOffsetsAsSkipped(Correction.Reason reason, String before, long deadLetters) {
         log = new OffsetRange(12, NEXT);
         SharePlan plan = plan(Map.of(OWN, lease(before, NOW_MS)));
 
         plan.correct(new Correction(OWN, reason, List.of(10L, 11L, 12L)));
 
         assertThat(plan.update().skipped()).isEqualTo(2);
-        assertThat(plan.events().getOrDefault(QueueEvent.DEAD_LETTER, 0L)).isEqualTo(letters);
+        assertThat(plan.events().getOrDefault(QueueEvent.DEAD_LETTER, 0L)).isEqualTo(deadLetters);
     }
 
     @ParameterizedTest

@@ -288,7 +288,7 @@ final class OverlappingSearchTest {
         Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[valueBytes]));
         return BatchWriter.plain(
                 LongStream.range(first, first + count)
-                        .mapToObj(place -> new NewRecord(TimedLog.timeOf(place), Optional.empty(), value, List.of()))
+                        .mapToObj(position -> new NewRecord(TimedLog.timeOf(position), Optional.empty(), value, List.of()))
                         .toList(),
                 Optional.empty());
     }

@@ -244,25 +244,25 @@ final class RangeWaitsTest {
         return log.head(log.topic().partition(0)).offsets().high();
     }
 
-    private record Place(int partition, long offset) {}
+    private record Position(int partition, long offset) {}
 
     private static void assertHas(
             List<RangeRecord> records, TimedLog log, Order order, LongPredicate offsets, int limit) {
-        List<Place> expected = LongStream.range(0, endOf(log))
+        List<Position> expected = LongStream.range(0, endOf(log))
                 .filter(offsets)
                 .boxed()
                 .flatMap(offset -> IntStream.range(0, log.topic().partitionCount())
-                        .mapToObj(partition -> new Place(partition, offset)))
-                .sorted(Comparator.comparingLong(place -> switch (order) {
-                    case TIME -> place.offset();
-                    case NEWEST -> -place.offset();
-                    case PARTITION -> place.partition();
+                        .mapToObj(partition -> new Position(partition, offset)))
+                .sorted(Comparator.comparingLong(position -> switch (order) {
+                    case TIME -> position.offset();
+                    case NEWEST -> -position.offset();
+                    case PARTITION -> position.partition();
                 }))
                 .limit(limit)
                 .toList();
         assertThat(records.stream()
                         .map(found ->
-                                new Place(found.partition(), found.record().offset()))
+                                new Position(found.partition(), found.record().offset()))
                         .toList())
                 .isEqualTo(expected);
     }

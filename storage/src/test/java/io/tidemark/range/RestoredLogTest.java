@@ -139,10 +139,10 @@ final class RestoredLogTest {
         log.items().put(head, backup, List.of());
     }
 
-    private static void assertRefused(ResultOrError<?> result, String place) {
+    private static void assertRefused(ResultOrError<?> result, String position) {
         assertThat(result).isInstanceOfSatisfying(ResultOrError.Failure.class, failure -> {
             assertThat(failure.details().error()).isEqualTo(KafkaError.INVALID_REQUEST);
-            assertThat(failure.details().message()).contains(place, "restored");
+            assertThat(failure.details().message()).contains(position, "restored");
         });
     }
 }

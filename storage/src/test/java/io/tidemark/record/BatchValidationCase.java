@@ -81,7 +81,7 @@ final class BatchValidationCase {
                 compressionLevel,
                 maxBatchSizeBytes,
                 segmentSizeBytes);
-        return new BatchValidator(maxInflatedBytes, /* notesSteps= */ true)
+        return new BatchValidator(maxInflatedBytes, /* collectsTimeEntries= */ true)
                 .prepare(raw, rules, Optional.empty(), Instant.ofEpochMilli(NOW_MS));
     }
 

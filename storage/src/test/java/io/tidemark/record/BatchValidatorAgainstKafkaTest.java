@@ -37,7 +37,7 @@ class BatchValidatorAgainstKafkaTest {
     private static final long SEED_WITH_KEY_LENGTH_MINUS_FIVE = 572598351;
     private static final long SEED = SeededTestRunner.firstSeed(20260101L);
 
-    private final BatchValidator validator = new BatchValidator(16 << 20, /* notesSteps= */ true);
+    private final BatchValidator validator = new BatchValidator(16 << 20, /* collectsTimeEntries= */ true);
     private final Map<Difference, Integer> differences = new EnumMap<>(Difference.class);
     private final Set<Errors> equalErrors = EnumSet.noneOf(Errors.class);
     private final Set<Errors> errorsInsteadOfUnknown = EnumSet.noneOf(Errors.class);

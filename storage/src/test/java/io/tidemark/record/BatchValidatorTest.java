@@ -127,9 +127,9 @@ class BatchValidatorTest {
     @ParameterizedTest
     @ValueSource(ints = {0, BatchValidator.HIGHEST_LIMIT_BYTES + 1})
     void invalidDecompressionLimitIsRejected(int limitBytes) {
-        assertThat(new BatchValidator(BatchValidator.HIGHEST_LIMIT_BYTES, /* notesSteps= */ true))
+        assertThat(new BatchValidator(BatchValidator.HIGHEST_LIMIT_BYTES, /* collectsTimeEntries= */ true))
                 .isNotNull();
-        assertThatThrownBy(() -> new BatchValidator(limitBytes, /* notesSteps= */ true))
+        assertThatThrownBy(() -> new BatchValidator(limitBytes, /* collectsTimeEntries= */ true))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

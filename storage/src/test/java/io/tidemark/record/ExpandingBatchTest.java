@@ -78,7 +78,7 @@ final class ExpandingBatchTest {
                 Optional.empty(),
                 1 << 20,
                 Integer.MAX_VALUE);
-        BatchValidator validator = new BatchValidator(2 * LARGE_BYTES, /* notesSteps= */ true);
+        BatchValidator validator = new BatchValidator(2 * LARGE_BYTES, /* collectsTimeEntries= */ true);
 
         long allocated = allocatedBy(() -> assertThat(validator.prepare(batch, rules, Optional.empty(), Instant.EPOCH))
                 .isEqualTo(ResultOrError.failure(

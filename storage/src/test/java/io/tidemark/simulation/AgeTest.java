@@ -7,7 +7,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.layout.Subscription;
 import io.tidemark.log.IsolationLevel;
@@ -253,7 +253,7 @@ final class AgeTest {
                         start,
                         (function, records) -> {
                             delivered += records.size();
-                            return new Answer.Handled();
+                            return new Response.Handled();
                         },
                         RequestDeadline.NONE,
                         _ -> {}));

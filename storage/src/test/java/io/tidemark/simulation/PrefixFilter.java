@@ -2,14 +2,14 @@ package io.tidemark.simulation;
 
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import java.util.List;
 
 /**
  * A filter without JSON, which this module cannot read. Each pattern is a prefix of the value. The value "costly" is too
  * costly, and the filter is exhausted after {@link #MAX_RECORDS} records.
  */
-public final class PrefixFilter implements RecordFilter {
+public final class PrefixFilter implements DeliveryFilter {
     public static final int MAX_RECORDS = 20;
 
     private final List<String> prefixes;
@@ -19,7 +19,7 @@ public final class PrefixFilter implements RecordFilter {
         this.prefixes = prefixes;
     }
 
-    public static ResultOrError<RecordFilter> compile(List<String> prefixes) {
+    public static ResultOrError<DeliveryFilter> compile(List<String> prefixes) {
         return ResultOrError.of(new PrefixFilter(prefixes));
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.simulation;
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.Places;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -133,7 +133,7 @@ public final class TimedLog extends TestEnvironment {
 
     /** Returns the entries of the current time index of partition 0. */
     public List<TimeIndexEntry> entries() {
-        return StoredPlaces.entries(items(), topic.partition(0));
+        return StoredBatchLocations.entries(items(), topic.partition(0));
     }
 
     public void put(TimeIndexEntry entry) {
@@ -147,8 +147,8 @@ public final class TimedLog extends TestEnvironment {
         items().delete(TimeIndexEntry.key(topic.partition(0), indexVersion(), entry.timestampMs()), List.of());
     }
 
-    public static Places.InSegment spansOf(TimeIndexEntry entry) {
-        return (Places.InSegment) entry.places().orElseThrow();
+    public static BatchLocations.InSegment spansOf(TimeIndexEntry entry) {
+        return (BatchLocations.InSegment) entry.locations().orElseThrow();
     }
 
     private long indexVersion() {

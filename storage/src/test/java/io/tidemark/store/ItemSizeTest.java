@@ -63,10 +63,10 @@ class ItemSizeTest {
 
     @Test
     void itemOfMoreThan400KbIsRejected() {
-        int room = ItemSize.MAX_ITEM_BYTES - KEY_BYTES - 1;
-        assertThatCode(() -> ItemSize.check(KEY, blob(room - 1))).doesNotThrowAnyException();
-        assertThatCode(() -> ItemSize.check(KEY, blob(room))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> ItemSize.check(KEY, blob(room + 1)))
+        int capacity = ItemSize.MAX_ITEM_BYTES - KEY_BYTES - 1;
+        assertThatCode(() -> ItemSize.check(KEY, blob(capacity - 1))).doesNotThrowAnyException();
+        assertThatCode(() -> ItemSize.check(KEY, blob(capacity))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> ItemSize.check(KEY, blob(capacity + 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("409601")
                 .hasMessageContaining("409600");

@@ -19,7 +19,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /** Checks a batch for several kinds of topics. Each batch that is accepted must be readable. */
 public final class FuzzedBatch implements FuzzedParser {
     private final BatchValidator validator =
-            new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES, /* notesSteps= */ true);
+            new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES, /* collectsTimeEntries= */ true);
     private final List<BatchValidationSettings> topics = Stream.of(
                     Map.of("cleanup.policy", "compact"),
                     Map.of("compression.type", "lz4", "message.timestamp.type", "LogAppendTime"))

@@ -46,7 +46,7 @@ final class FuzzedParsersIT {
                         new FuzzedBatch(),
                         new FuzzedProduceOutline(),
                         new FuzzedHttpApi(),
-                        new FuzzedSubscriberAnswer(),
+                        new FuzzedSubscriberResponse(),
                         new FuzzedTableRow(),
                         new FuzzedSchemaText(),
                         new FuzzedRecordValues(),

@@ -128,12 +128,12 @@ final class ComparedCompactedTopic {
      * {@code 4..5}.
      */
     List<String> assertSameOffsetRanges() {
-        List<String> brokers = places(both.broker());
-        assertThat(places(both.compared())).isEqualTo(brokers);
+        List<String> brokers = positions(both.broker());
+        assertThat(positions(both.compared())).isEqualTo(brokers);
         return brokers;
     }
 
-    private List<String> places(ComparedLog log) {
+    private List<String> positions(ComparedLog log) {
         return batches(log).stream()
                 .map(batch -> batch.baseOffset() + ".." + batch.lastOffset())
                 .toList();

@@ -66,10 +66,10 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
-    class ListOffsetsFromStepsOverNetwork extends ListOffsetsMatchesKafkaIT {
+    class ListOffsetsFromMemoryOverNetwork extends ListOffsetsMatchesKafkaIT {
         @Override
         TestStores stores() {
-            return overNetwork().withSteps();
+            return overNetwork().withMemoryIndex();
         }
 
         @Test
@@ -77,7 +77,7 @@ public abstract class NetworkComparisons {
             FaultInjector calls = new FaultInjector();
             KafkaAndTidemarkLog owned = new KafkaAndTidemarkLog(TestStores.inMemory()
                     .behind(calls)
-                    .withSteps()
+                    .withMemoryIndex()
                     .withAccess(overNetwork().access()));
             String topic = owned.topicOf(RawBatch.of(100, 300), RawBatch.of(200, 400));
             AtomicInteger reads = new AtomicInteger();
@@ -89,7 +89,7 @@ public abstract class NetworkComparisons {
 
             assertThat(owned.listOffset(topic, 301)).isEqualTo(ListOffsetsOutcome.of(3, 400));
             assertThat(reads).hasValue(0);
-            // The steps never answer -3, which asks for the largest timestamp.
+            // The in-memory time index never answers -3, which asks for the largest timestamp.
             assertThat(owned.listOffset(topic, -3)).isEqualTo(ListOffsetsOutcome.of(3, 400));
             assertThat(reads).hasPositiveValue();
         }

@@ -38,7 +38,7 @@ final class RandomTransactionalProducer {
      * A request with the responses of Kafka and Tidemark, as text. The text omits producer ids, because Kafka and
      * Tidemark assign different ones.
      */
-    record RequestWithAnswers(String request, String broker, String tidemark) {}
+    record RequestWithResponses(String request, String broker, String tidemark) {}
 
     private record EarlierBatch(int epoch, int sequence, boolean transactional, RawBatch records) {}
 
@@ -72,7 +72,7 @@ final class RandomTransactionalProducer {
      *
      * @param includeIdAndEpoch whether the request contains a producer id and an epoch
      */
-    RequestWithAnswers begin(boolean includeIdAndEpoch) {
+    RequestWithResponses begin(boolean includeIdAndEpoch) {
         int epochNamed = includeIdAndEpoch ? epoch - (open ? 0 : random.nextInt(2)) : NONE;
         return ended(
                 "InitProducerId, named " + epochNamed,
@@ -84,7 +84,7 @@ final class RandomTransactionalProducer {
                                 epochNamed < 0 ? NONE : epochNamed));
     }
 
-    RequestWithAnswers end(boolean committed) {
+    RequestWithResponses end(boolean committed) {
         int ending = epoch;
         return ended(
                 "EndTxn " + ending + ", committed " + committed,
@@ -92,7 +92,7 @@ final class RandomTransactionalProducer {
     }
 
     /** Sends EndTxn with a random, often wrong epoch. Kafka and Tidemark must give the same response. */
-    RequestWithAnswers endWithWrongEpoch() {
+    RequestWithResponses endWithWrongEpoch() {
         int ending = Math.max(0, epoch - 2 + random.nextInt(4));
         boolean committed = random.nextBoolean();
         return ended(
@@ -104,7 +104,7 @@ final class RandomTransactionalProducer {
      * Sends a request that may end a transaction, first to Kafka and then to Tidemark. If Kafka writes a marker, sets
      * Tidemark's clock to its timestamp, so that both markers are equal.
      */
-    private RequestWithAnswers ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
+    private RequestWithResponses ended(String request, Function<KafkaOrTidemarkProducer, Given> call) {
         long high = both.broker().listOffset(topic, LATEST).offset();
         Given given = asked(call, broker);
         boolean moved =
@@ -119,15 +119,15 @@ final class RandomTransactionalProducer {
             nextSequence = 0;
             open = false;
         }
-        return new RequestWithAnswers(request, broker.describe(given), tidemark.describe(asked(call, tidemark)));
+        return new RequestWithResponses(request, broker.describe(given), tidemark.describe(asked(call, tidemark)));
     }
 
     private static Given asked(Function<KafkaOrTidemarkProducer, Given> call, KafkaOrTidemarkProducer side) {
         return ConditionWaiter.until(() -> call.apply(side), given -> given.error() != Errors.CONCURRENT_TRANSACTIONS);
     }
 
-    RequestWithAnswers write(long... timestampsMs) {
-        RequestWithAnswers told = send(new EarlierBatch(epoch, nextSequence, true, RawBatch.of(timestampsMs)));
+    RequestWithResponses write(long... timestampsMs) {
+        RequestWithResponses told = send(new EarlierBatch(epoch, nextSequence, true, RawBatch.of(timestampsMs)));
         if (told.broker().equals(Errors.NONE.name())) {
             nextSequence += timestampsMs.length;
             open = true;
@@ -139,7 +139,7 @@ final class RandomTransactionalProducer {
      * Sends one of the last accepted batches again, like a late retry. The transaction of this batch may have ended
      * meanwhile.
      */
-    RequestWithAnswers writeAgain() {
+    RequestWithResponses writeAgain() {
         return sent.isEmpty() ? write(5) : send(sent.get(sent.size() - 1 - random.nextInt(Math.min(7, sent.size()))));
     }
 
@@ -149,7 +149,7 @@ final class RandomTransactionalProducer {
      *
      * <p>If no transaction is open, sometimes sends a valid batch instead.
      */
-    RequestWithAnswers writeInvalidBatch(long... timestampsMs) {
+    RequestWithResponses writeInvalidBatch(long... timestampsMs) {
         return switch (random.nextInt(3)) {
             case 0 -> send(new EarlierBatch(epoch - 1, 0, true, RawBatch.of(timestampsMs)));
             case 1 ->
@@ -165,12 +165,12 @@ final class RandomTransactionalProducer {
         };
     }
 
-    private RequestWithAnswers send(EarlierBatch batch) {
+    private RequestWithResponses send(EarlierBatch batch) {
         if (batch.epoch() < 0) {
-            return new RequestWithAnswers("", "no such epoch", "no such epoch");
+            return new RequestWithResponses("", "no such epoch", "no such epoch");
         }
         both.clock().setMillis(ManualClock.atSystemTime().millis());
-        RequestWithAnswers told = new RequestWithAnswers(
+        RequestWithResponses told = new RequestWithResponses(
                 "Produce " + batch.epoch() + " from " + batch.sequence() + (batch.transactional() ? "" : " outside"),
                 send(broker, batch),
                 send(tidemark, batch));

@@ -162,7 +162,7 @@ final class RandomTransactionsCheck {
         return producerId;
     }
 
-    private void answers(RandomTransactionalProducer producer, RandomTransactionalProducer.RequestWithAnswers told) {
+    private void answers(RandomTransactionalProducer producer, RandomTransactionalProducer.RequestWithResponses told) {
         String what = "producer " + producers.indexOf(producer) + ": " + told.request();
         same(what, told.broker(), told.tidemark());
         done.add(what + " -> " + told.broker());

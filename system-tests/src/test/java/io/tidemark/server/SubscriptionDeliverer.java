@@ -55,7 +55,7 @@ public final class SubscriptionDeliverer {
         }
     }
 
-    private static SubscriberInvoker.Answer append(Path file, String name, List<DeliveredRecord> records) {
+    private static SubscriberInvoker.Response append(Path file, String name, List<DeliveredRecord> records) {
         String lines = records.stream()
                 .map(delivered ->
                         name + " " + delivered.record().value().orElseThrow().utf8() + "\n")
@@ -65,6 +65,6 @@ public final class SubscriptionDeliverer {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new SubscriberInvoker.Answer.Handled();
+        return new SubscriberInvoker.Response.Handled();
     }
 }

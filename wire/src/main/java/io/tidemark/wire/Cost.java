@@ -27,7 +27,7 @@ public record Cost(
         List<Server> servers,
         List<String> missingServers,
         @Nullable Capacity capacity,
-        Ceiling ceiling,
+        Cap ceiling,
         @MaxItems(10) List<Client> clients)
         implements Resource {
     /**
@@ -74,7 +74,7 @@ public record Cost(
      *
      * @param savedDollarsPerMonth An estimate of what {@code --max-early-flushes 0} would save.
      */
-    public record Ceiling(BigDecimal savedDollarsPerMonth) {}
+    public record Cap(BigDecimal savedDollarsPerMonth) {}
 
     /**
      * A Kafka client that causes early flushes.

@@ -22,7 +22,7 @@ public record OffsetReset(
         @Offset @Range(min = 0) Optional<Long> offset,
         @OmitEmpty @MaxItems(1_000) List<Partition> partitions,
         Optional<Boolean> validateOnly,
-        @OmitEmpty @MaxItems(4) List<Consent> allow)
+        @OmitEmpty @MaxItems(4) List<RiskyChange> allow)
         implements Request {
     /** The new offset for one partition. */
     public record Partition(

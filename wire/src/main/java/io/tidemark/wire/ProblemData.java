@@ -40,7 +40,7 @@ public record ProblemData(
      *
      * @param reason A sentence to show to the user.
      */
-    public record Need(Consent allow, String reason) {}
+    public record Need(RiskyChange allow, String reason) {}
 
     /** Why one record of a batch is invalid. */
     public record RecordError(@Range(min = 0) int batchIndex, String message) {}

@@ -21,12 +21,12 @@ public record Seek(
         @Range(min = 0) Optional<Long> offset,
         @OmitEmpty boolean forwardOnly,
         Optional<Boolean> validateOnly,
-        @OmitEmpty @MaxItems(4) List<Consent> allow)
+        @OmitEmpty @MaxItems(4) List<RiskyChange> allow)
         implements Request {
     /**
      * Always sends {@code validate_only}, so that an API that is too old to ask for a confirmation rejects the seek.
      */
-    public static Seek toTime(String timestamp, boolean validateOnly, List<Consent> allow) {
+    public static Seek toTime(String timestamp, boolean validateOnly, List<RiskyChange> allow) {
         return new Seek(
                 Optional.of(timestamp),
                 Optional.empty(),

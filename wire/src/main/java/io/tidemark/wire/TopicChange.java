@@ -15,5 +15,5 @@ import java.util.Optional;
 public record TopicChange(
         @Schema("format: int32") int partitionsCount,
         @OmitEmpty boolean validateOnly,
-        @MaxItems(4) Optional<List<Consent>> allow)
+        @MaxItems(4) Optional<List<RiskyChange>> allow)
         implements Request {}

@@ -16,5 +16,5 @@ import java.util.Optional;
 public record TopicConfigChanges(
         @MaxItems(100) List<ConfigChange> data,
         @OmitEmpty boolean validateOnly,
-        @MaxItems(4) Optional<List<Consent>> allow)
+        @MaxItems(4) Optional<List<RiskyChange>> allow)
         implements Request {}

@@ -51,7 +51,7 @@ public final class ApplyPlan {
 
     private record Step(Phase phase, Entry entry, String change, String method, String path, JsonNode body) {
         String line() {
-            return entry.place() + ": " + change;
+            return entry.displayName() + ": " + change;
         }
     }
 

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 /**
  * A topic, subscription or queue of a declaration.
  *
- * @param place names it for the user, such as {@code topics.orders.queues.packers}
+ * @param displayName names it for the user, such as {@code topics.orders.queues.packers}
  * @param path its route below the cluster
  */
-record Entry(String name, String place, String path, JsonFieldReader fields) {
+record Entry(String name, String displayName, String path, JsonFieldReader fields) {
     /** Each entry needs a few requests, and one call of a Lambda function must check them all. */
     private static final int MAX_ENTRIES = 500;
 
@@ -63,7 +63,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
         List<String> known = Stream.concat(settings.stream(), Stream.of(others)).toList();
         List<Entry> children = new ArrayList<>();
         map(kind).forEach((key, json) -> {
-            String where = (place.isEmpty() ? "" : place + ".") + kind + "." + ErrorTextShortener.text(key);
+            String where = (displayName.isEmpty() ? "" : displayName + ".") + kind + "." + ErrorTextShortener.text(key);
             // Such a name is safe in a path on each host.
             if (TopicName.parse(key) instanceof ResultOrError.Failure) {
                 throw HttpErrorException.at(
@@ -120,7 +120,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     }
 
     HttpErrorException refused(String reason) {
-        return HttpErrorException.at(place, reason);
+        return HttpErrorException.at(displayName, reason);
     }
 
     /** Runs work whose error must name this entry. */
@@ -136,7 +136,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
         String reason = error.problem().message();
         if (error.location().isPresent()) {
             HttpErrorException.Location location = error.location().get();
-            if (location.where().startsWith(place)) {
+            if (location.where().startsWith(displayName)) {
                 return error;
             }
             // The user has written no request body. The entry stands for it.
@@ -144,6 +144,6 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
                 reason = location.reason();
             }
         }
-        return HttpErrorException.at(error.problem().errorCode(), place, reason);
+        return HttpErrorException.at(error.problem().errorCode(), displayName, reason);
     }
 }

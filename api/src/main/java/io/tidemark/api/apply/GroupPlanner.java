@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Plans those settings of queues that are configs of their group. All queues of one name share them. */
 final class GroupPlanner {
-    static final String LETTERS = GroupConfigKey.DEAD_LETTER_TOPIC.configName();
+    static final String DEAD_LETTERS = GroupConfigKey.DEAD_LETTER_TOPIC.configName();
     static final String BACKOFF = GroupConfigKey.RETRY_BACKOFF.configName();
     static final String ISOLATION = GroupConfigKey.SHARE_ISOLATION_LEVEL.configName();
 
@@ -82,13 +82,13 @@ final class GroupPlanner {
         }
         Map<String, String> set = configsOf(queue);
         Map<String, String> changes = new TreeMap<>();
-        boolean hasLetters = !set.getOrDefault(LETTERS, "").isEmpty();
-        boolean wantsLetters = wanted.path("dead_letters").asBoolean(hasLetters);
-        if (wantsLetters != hasLetters) {
-            changes.put(LETTERS, wantsLetters ? DeadLetterNames.forGroup(queue.name()) : "");
+        boolean hasDeadLetters = !set.getOrDefault(DEAD_LETTERS, "").isEmpty();
+        boolean wantsDeadLetters = wanted.path("dead_letters").asBoolean(hasDeadLetters);
+        if (wantsDeadLetters != hasDeadLetters) {
+            changes.put(DEAD_LETTERS, wantsDeadLetters ? DeadLetterNames.forGroup(queue.name()) : "");
         }
-        boolean getsLetters = wantsLetters && !hasLetters;
-        if (getsLetters && !set.containsKey(GroupConfigKey.DEAD_LETTER_COPY.configName())) {
+        boolean getsDeadLetters = wantsDeadLetters && !hasDeadLetters;
+        if (getsDeadLetters && !set.containsKey(GroupConfigKey.DEAD_LETTER_COPY.configName())) {
             changes.put(GroupConfigKey.DEAD_LETTER_COPY.configName(), "true");
         }
         CONFIGS.forEach((setting, config) -> Optional.ofNullable(wanted.get(setting))
@@ -98,7 +98,7 @@ final class GroupPlanner {
         if (!changes.isEmpty()) {
             alter(queue, changes);
         }
-        return getsLetters;
+        return getsDeadLetters;
     }
 
     /** Returns the end of the line for a PUT that gives the group these configs, if it lacks them and has queues. */

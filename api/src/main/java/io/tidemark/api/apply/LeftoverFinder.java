@@ -61,7 +61,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
                         search, denial -> Stream.of("anything that you are not allowed to see")))
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return found.isEmpty() ? List.of() : List.of(entry.place() + ": not declared, and left unchanged: " + found);
+        return found.isEmpty() ? List.of() : List.of(entry.displayName() + ": not declared, and left unchanged: " + found);
     }
 
     private Stream<String> configs(Entry topic) {
@@ -113,7 +113,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
         GroupPlanner.CONFIGS.forEach((setting, config) -> Optional.ofNullable(set.get(config))
                 .filter(value -> !QueueAdmin.SAFE_DEFAULTS.contains(TopicConfigChange.set(config, value)))
                 .ifPresent(value -> found.put(setting, value)));
-        if (set.getOrDefault(GroupPlanner.LETTERS, "").isEmpty()) {
+        if (set.getOrDefault(GroupPlanner.DEAD_LETTERS, "").isEmpty()) {
             found.put("dead_letters", "false");
         }
         found.keySet().removeIf(Objects.requireNonNull(declaredGroups.get(queue.name()))::has);

@@ -74,17 +74,17 @@ record ReaderPlanner(
 
     private void addQueue(Entry entry, JsonNode current) {
         ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode(), clock));
-        boolean getsLetters = groups.add(entry);
+        boolean getsDeadLetters = groups.add(entry);
         if (current.isMissingNode()) {
-            String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.LETTERS);
+            String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.DEAD_LETTERS);
             plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body) + sideEffect, "PUT", entry.path(), body);
-        } else if (getsLetters || (body.path("dead_letters").asBoolean(true) && lacksLetterTopic(current))) {
+        } else if (getsDeadLetters || (body.path("dead_letters").asBoolean(true) && lacksDeadLetterTopic(current))) {
             // The PUT changes nothing else of a queue that exists.
             plan.add(Phase.CREATE, entry, "create its dead-letter topic", "PUT", entry.path(), body);
         }
     }
 
-    private boolean lacksLetterTopic(JsonNode current) {
+    private boolean lacksDeadLetterTopic(JsonNode current) {
         QueueData queue = ClusterApi.read(current, QueueData.class);
         return queue.deadLetters() != null
                 && api.find("/topics/" + queue.deadLetterTopic()).isMissingNode();

@@ -5,14 +5,14 @@ import io.tidemark.api.apply.ApplyPlan.Phase;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.api.json.Consents;
+import io.tidemark.api.json.Confirmations;
 import io.tidemark.common.ErrorName;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.wire.ConfigChange;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.NewTopicData;
 import io.tidemark.wire.TopicChange;
 import io.tidemark.wire.TopicConfigChanges;
@@ -45,7 +45,7 @@ final class TopicPlanner {
         if (!names.add(topic.name().replace('.', '_'))) {
             throw topic.refused("another declared name differs only in '.' and '_'. Rename one.");
         }
-        Consents.allowedIn(topic.fields()); // a wrong word is refused before it matters
+        Confirmations.allowedIn(topic.fields()); // a wrong word is refused before it matters
         Optional<Long> wanted = topic.fields().number("partitions", 1, NewTopic.MAX_PARTITIONS);
         Map<String, String> configs = new TreeMap<>();
         topic.map("configs").forEach((name, value) -> {
@@ -66,13 +66,13 @@ final class TopicPlanner {
     }
 
     private void create(Entry topic, Optional<Long> partitions, Map<String, String> configs) {
-        // A queue or a subscription would create this topic so that no letter expires or is refused.
-        boolean isForLetters = DeadLetterNames.isDeadLetterTopic(topic.name());
-        if (isForLetters) {
+        // A queue or a subscription would create this topic so that no dead letter expires or is refused.
+        boolean isForDeadLetters = DeadLetterNames.isDeadLetterTopic(topic.name());
+        if (isForDeadLetters) {
             DeadLetterTopics.CONFIGS.forEach(configs::putIfAbsent);
         }
         Optional<Integer> count =
-                partitions.map(Long::intValue).or(() -> isForLetters ? Optional.of(1) : Optional.empty());
+                partitions.map(Long::intValue).or(() -> isForDeadLetters ? Optional.of(1) : Optional.empty());
         NewTopicData body = NewTopicData.of(topic.name(), count, configs);
         TopicData valid = ClusterApi.read(api.send("POST", "/topics", WireJson.tree(body.asDryRun())), TopicData.class);
         String change =
@@ -132,15 +132,17 @@ final class TopicPlanner {
                 (validateOnly, allow) -> new TopicChange(Math.toIntExact(wanted), validateOnly, allow));
     }
 
-    /** The API judges the consent now, so that a refusal comes before the first change, and again with the change. */
+    /**
+     * The API checks the confirmations now, so that a refusal comes before the first change, and again with the change.
+     */
     private void addJudged(
             Entry topic,
             String change,
             String method,
             String path,
-            BiFunction<Boolean, Optional<List<Consent>>, Record> body) {
-        Optional<List<Consent>> allow =
-                Optional.of(Consents.allowedIn(topic.fields()).orElse(List.of()));
+            BiFunction<Boolean, Optional<List<RiskyChange>>, Record> body) {
+        Optional<List<RiskyChange>> allow =
+                Optional.of(Confirmations.allowedIn(topic.fields()).orElse(List.of()));
         api.send(method, path, WireJson.tree(body.apply(true, allow)));
         plan.add(Phase.TOPIC, topic, change, method, path, WireJson.tree(body.apply(false, allow)));
     }

@@ -62,7 +62,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     /** After a timeout, Lambda's runtime interface emulator answers with this text and status 200. */
     private static final String TIMED_OUT = "Task timed out after ";
 
-    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
+    private static final Response STOPPING = new Response.Unavailable("the server is stopping", false);
 
     private final String clusterId;
     private final Duration timeout;
@@ -100,10 +100,10 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     }
 
     @Override
-    public Answer call(String function, List<DeliveredRecord> records) {
+    public Response call(String function, List<DeliveredRecord> records) {
         Optional<FunctionUrl> url = FunctionUrl.parse(function);
         if (url.isEmpty()) {
-            return new Answer.Unavailable("the URL is not valid: " + UrlSecrets.hide(function), false);
+            return new Response.Unavailable("the URL is not valid: " + UrlSecrets.hide(function), false);
         }
         Event event = new Event(LambdaKafkaEventCodec.event(clusterId, records).toByteArray());
         HttpPost request = request(url.get(), event);
@@ -119,8 +119,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             }
             ClassicHttpResponse response = http().executeOpen(url.get().host(), request, null);
             isAnswered = true;
-            Answer answer = answer(function, response, records);
-            return answer instanceof Answer.Failed failed ? UrlSecrets.hideIn(function, failed) : answer;
+            Response reply = response(function, response, records);
+            return reply instanceof Response.Failed failed ? UrlSecrets.hideIn(function, failed) : reply;
         } catch (IOException | RuntimeException e) {
             // A call that is cancelled while it takes its connection can throw anything.
             if (e instanceof RuntimeException unexpected && !request.isCancelled()) {
@@ -158,22 +158,22 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return request;
     }
 
-    private static Answer unsent(String function, Exception failure) {
+    private static Response unsent(String function, Exception failure) {
         String url = UrlSecrets.hide(function);
-        return new Answer.Unavailable(
+        return new Response.Unavailable(
                 failure instanceof SSLException
                         ? "no TLS connection to " + url + ": " + failure.getMessage()
                         : "cannot connect to " + url,
                 false);
     }
 
-    private Answer unanswered(HttpPost request) {
+    private Response unanswered(HttpPost request) {
         if (request.isCancelled()) {
-            return new Answer.Failed(Optional.empty(), "no response within " + timeout.toSeconds() + " seconds");
+            return new Response.Failed(Optional.empty(), "no response within " + timeout.toSeconds() + " seconds");
         }
         String error =
                 "the connection was closed without a response; make the function return status 500 when it fails";
-        return new Answer.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
+        return new Response.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
     }
 
     /** Cancels all running invocations, and rejects new ones. */
@@ -183,7 +183,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         running.keySet().forEach(HttpPost::cancel);
     }
 
-    private Answer answer(String function, ClassicHttpResponse response, List<DeliveredRecord> records)
+    private Response response(String function, ClassicHttpResponse response, List<DeliveredRecord> records)
             throws IOException {
         int status = response.getCode();
         byte[] body = response.getEntity() == null
@@ -195,35 +195,35 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         String head = "HTTP status " + status + redirect(response);
         for (Header encoding : response.getHeaders("Content-Encoding")) {
             if (body.length > 0 && !encoding.getValue().matches("(?i)(identity)?")) {
-                return new Answer.Failed(
+                return new Response.Failed(
                         Optional.empty(),
                         head + " with Content-Encoding " + encoding.getValue() + "; send the response uncompressed");
             }
         }
         if (body.length > MAX_ANSWER_BYTES) {
-            return new Answer.Failed(Optional.empty(), "the response is larger than 6 MiB");
+            return new Response.Failed(Optional.empty(), "the response is larger than 6 MiB");
         }
         // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
         // with no error header.
         Optional<String> error = LambdaKafkaEventCodec.error(body);
         String text = LambdaKafkaEventCodec.shown(body).strip();
         if (status / 100 != 2 || error.isPresent() || text.startsWith(TIMED_OUT)) {
-            return new Answer.Failed(Optional.empty(), error.orElse(head + (text.isEmpty() ? "" : ": " + text)));
+            return new Response.Failed(Optional.empty(), error.orElse(head + (text.isEmpty() ? "" : ": " + text)));
         }
         return LambdaKafkaEventCodec.pause(function, body, records, clock.instant())
-                .orElseGet(() -> LambdaKafkaEventCodec.answer(body, records));
+                .orElseGet(() -> LambdaKafkaEventCodec.response(body, records));
     }
 
-    private Answer refusal(String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
+    private Response refusal(String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
         int status = response.getCode();
         Duration pause = RetryAfter.of(status, name -> header(response, name), clock.instant());
         String head = "HTTP status " + status;
-        Optional<Answer> partly = status == 429 || status == 503
+        Optional<Response> partly = status == 429 || status == 503
                 ? LambdaKafkaEventCodec.partlyHandled(function, head, pause, body, records)
                 : Optional.empty();
         // Many web frameworks answer 404 if a record names something that does not exist.
         return partly.orElseGet(
-                () -> new Answer.Unavailable("the function was not called: " + head, false, pause, status == 404));
+                () -> new Response.Unavailable("the function was not called: " + head, false, pause, status == 404));
     }
 
     /** Names the target of a redirect, without its login, query and fragment. */

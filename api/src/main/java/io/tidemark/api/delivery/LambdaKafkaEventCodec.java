@@ -10,7 +10,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -139,14 +139,14 @@ public final class LambdaKafkaEventCodec {
      * failed, as on AWS. So they do if it names failures in another form, such as a {@code statusCode}. Any other answer
      * is a success, also a text such as "OK".
      */
-    public static Answer answer(byte[] body, List<DeliveredRecord> records) {
+    public static Response response(byte[] body, List<DeliveredRecord> records) {
         JsonNode answer;
         try {
             answer = tree(body);
         } catch (IOException e) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8(), /* isJson= */ false, records)
                     ? wrongForm("the response is not JSON", body, records)
-                    : new Answer.Handled();
+                    : new Response.Handled();
         }
         JsonNode failures = answer.path(FAILURES);
         if (failures.isEmpty()
@@ -157,17 +157,17 @@ public final class LambdaKafkaEventCodec {
         if (failures.isMissingNode() || failures.isNull()) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8() + base64Body(answer), /* isJson= */ true, records)
                     ? wrongForm("the response lists failures in an invalid format", body, records)
-                    : new Answer.Handled();
+                    : new Response.Handled();
         }
         if (failures.isArray() && failures.isEmpty()) {
-            return new Answer.Handled();
+            return new Response.Handled();
         }
         return failed(failures, answer.path("othersHandled").booleanValue(), records)
                 .orElseGet(() -> wrongForm(FAILURES + " names no record of the batch", body, records));
     }
 
     /** Reads a result with the {@code statusCode} 429 or 503 and the header Retry-After. Returns empty for any other. */
-    public static Optional<Answer> pause(String function, byte[] body, List<DeliveredRecord> records, Instant now) {
+    public static Optional<Response> pause(String function, byte[] body, List<DeliveredRecord> records, Instant now) {
         JsonNode result;
         try {
             result = tree(body);
@@ -190,7 +190,7 @@ public final class LambdaKafkaEventCodec {
         String error = "the function asks for a pause with statusCode " + status;
         Duration pause = RetryAfter.of(status, name -> header(result, name), now);
         return partlyHandled(function, error, pause, list, records)
-                .or(() -> Optional.of(new Answer.Unavailable(error, false, pause, false)));
+                .or(() -> Optional.of(new Response.Unavailable(error, false, pause, false)));
     }
 
     private static Optional<String> header(JsonNode result, String name) {
@@ -204,9 +204,9 @@ public final class LambdaKafkaEventCodec {
     }
 
     /** An overloaded function can name the records that are left. An empty list may be a default, so it accepts none. */
-    static Optional<Answer> partlyHandled(
+    static Optional<Response> partlyHandled(
             String function, String status, Duration pause, byte[] body, List<DeliveredRecord> records) {
-        if (!(answer(body, records) instanceof Answer.Failed left)
+        if (!(response(body, records) instanceof Response.Failed left)
                 || left.firstFailed().isEmpty()) {
             return Optional.empty();
         }
@@ -215,10 +215,10 @@ public final class LambdaKafkaEventCodec {
                 .filter(i -> !left.includes(i))
                 .boxed()
                 .collect(Collectors.toSet());
-        return Optional.of(new Answer.Unavailable(error, false, pause, false, handled, tried(function, body, records)));
+        return Optional.of(new Response.Unavailable(error, false, pause, false, handled, tried(function, body, records)));
     }
 
-    private static Optional<Answer.Failed> tried(String function, byte[] body, List<DeliveredRecord> records) {
+    private static Optional<Response.Failed> tried(String function, byte[] body, List<DeliveredRecord> records) {
         try {
             List<JsonNode> entries = tree(body)
                     .path(FAILURES)
@@ -246,16 +246,16 @@ public final class LambdaKafkaEventCodec {
     }
 
     /** The example comes before the answer, because a stored error is cut. */
-    private static Answer.Failed wrongForm(String problem, byte[] body, List<DeliveredRecord> records) {
+    private static Response.Failed wrongForm(String problem, byte[] body, List<DeliveredRecord> records) {
         DeliveredRecord first = records.get(0);
-        return new Answer.Failed(
+        return new Response.Failed(
                 Optional.empty(),
                 problem + "; return {\"" + FAILURES + "\":[{\"itemIdentifier\":{\"partition\":\"" + first.source()
                         + "\",\"offset\":" + first.sourceOffset() + "}}]}, not " + shown(body));
     }
 
     /** Returns empty unless the list has entries, and each names a record. */
-    private static Optional<Answer.Failed> failed(
+    private static Optional<Response.Failed> failed(
             Iterable<JsonNode> failures, boolean othersHandled, List<DeliveredRecord> records) {
         TreeMap<Integer, String> reasons = new TreeMap<>();
         Set<Integer> rejected = new HashSet<>();
@@ -279,7 +279,7 @@ public final class LambdaKafkaEventCodec {
             }
         }
         Set<Integer> onlyFailed = othersHandled ? reasons.keySet() : Set.of();
-        return Optional.of(new Answer.Failed(
+        return Optional.of(new Response.Failed(
                 Optional.of(first.getKey()), first.getValue(), onlyFailed, reasons, rejected, /* mayRun= */ false));
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.api.delivery;
 
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.QueueName;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.util.List;
@@ -34,7 +34,7 @@ public record SubscriberInvocationConfig(
                     ? Optional.empty()
                     : Optional.of("The function must be the ARN of a Lambda function of the deployment."),
             DeliverySettings.DEFAULT_MAX_PARTITIONS,
-            (function, records) -> new Answer.Unavailable("this process cannot call functions", false),
+            (function, records) -> new Response.Unavailable("this process cannot call functions", false),
             partition -> {},
             queue -> {});
 

@@ -166,8 +166,8 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 subscription.replay().map(replay -> replay(status, replay)),
                 state,
                 state == SubscriptionState.WAITING ? Optional.of(reason(status)) : Optional.empty(),
-                status.deadLetters().map(letters -> letters.pending()),
-                status.deadLetters().flatMap(letters -> letters.redrive()).map(this::redrive),
+                status.deadLetters().map(deadLetters -> deadLetters.pending()),
+                status.deadLetters().flatMap(deadLetters -> deadLetters.redrive()).map(this::redrive),
                 status.partitions().stream()
                         .map(progress -> progress(progress, status.isDone()))
                         .toList(),

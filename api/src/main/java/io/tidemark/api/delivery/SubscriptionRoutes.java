@@ -145,7 +145,7 @@ public record SubscriptionRoutes(
     private ApiReply redrive(ApiRequest request) {
         boolean hasNone = HttpErrorConverter.valueOf(describe(request))
                 .deadLetters()
-                .filter(letters -> letters.pending() == 0)
+                .filter(deadLetters -> deadLetters.pending() == 0)
                 .isPresent();
         HttpErrorConverter.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
         return reply(200, request)

@@ -1,6 +1,6 @@
 package io.tidemark.api.delivery;
 
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -23,10 +23,10 @@ public final class UrlSecrets {
     }
 
     /** The errors go into dead letters and the log, whose readers may not see all of the URL. */
-    static Answer.Failed hideIn(String function, Answer.Failed failed) {
+    static Response.Failed hideIn(String function, Response.Failed failed) {
         Map<Integer, String> reasons = new HashMap<>(failed.reasons());
         reasons.replaceAll((index, reason) -> hideInError(function, reason));
-        return new Answer.Failed(
+        return new Response.Failed(
                 failed.firstFailed(),
                 hideInError(function, failed.error()),
                 failed.onlyFailed(),

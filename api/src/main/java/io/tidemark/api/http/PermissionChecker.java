@@ -25,14 +25,14 @@ public record PermissionChecker(Caller caller) {
         permission.also().ifPresent(also -> requireOneOf(also.anyOf(), found));
     }
 
-    private void requireOneOf(List<Right> rights, RouteMatch.Found found) {
-        if (rights.isEmpty()
-                || rights.stream()
+    private void requireOneOf(List<Right> permissions, RouteMatch.Found found) {
+        if (permissions.isEmpty()
+                || permissions.stream()
                         .skip(1)
                         .anyMatch(other -> allows(other.operation(), other.type(), nameIn(found, other.type())))) {
             return;
         }
-        Right usual = rights.get(0);
+        Right usual = permissions.get(0);
         require(usual.operation(), usual.type(), nameIn(found, usual.type()));
     }
 

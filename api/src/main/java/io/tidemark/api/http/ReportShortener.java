@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * Writes an error, or the result for a record, into a limited room. A client cannot ask for a smaller one, and must
- * learn what was stored. So explanations give way, while codes and offsets stay.
+ * Writes an error, or the result for a record, into a limited number of bytes. A client cannot ask for a smaller one,
+ * and must learn what was stored. So explanations give way, while codes and offsets stay.
  */
 public final class ReportShortener {
     /** A text is not cut to fewer characters than this. */

@@ -241,10 +241,10 @@ public final class StrictJsonMapper {
         }
         String words = message.substring(0, end);
         String closing = words.lastIndexOf('(') > words.lastIndexOf(')') ? ")" : "";
-        String place = e.getLocation() == null
+        String position = e.getLocation() == null
                 ? ""
                 : " (line " + e.getLocation().getLineNr() + ", column "
                         + e.getLocation().getColumnNr() + ")";
-        return words + closing + place;
+        return words + closing + position;
     }
 }

@@ -16,7 +16,7 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
     /** The most that names, numbers and punctuation need, with a short error in place of the data. */
     private static final int FRAME_BYTES = 200;
 
-    private static final String NO_ROOM = "$: with its decoded JSON, the record is too large for a response";
+    private static final String DOES_NOT_FIT = "$: with its decoded JSON, the record is too large for a response";
 
     boolean isEmpty() {
         return key.isEmpty() && value.isEmpty() && fields.isEmpty();
@@ -41,23 +41,23 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value, Optional<Byt
      * Returns what fits into so many bytes. Data gives way to an error, and an error to the fields. The stored record
      * comes first, so the fields are left out if even they alone do not fit.
      */
-    DecodedParts within(long roomBytes) {
+    DecodedParts within(long freeBytes) {
         DecodedParts onlyFields = new DecodedParts(Optional.empty(), Optional.empty(), fields);
-        if (fields.isPresent() && onlyFields.maxCarriedSize() > roomBytes) {
-            return new DecodedParts(key, value, Optional.empty()).within(roomBytes);
+        if (fields.isPresent() && onlyFields.maxCarriedSize() > freeBytes) {
+            return new DecodedParts(key, value, Optional.empty()).within(freeBytes);
         }
         return Stream.of(
                         this,
                         new DecodedParts(key, withoutData(value), fields),
                         new DecodedParts(withoutData(key), value, fields),
                         new DecodedParts(withoutData(key), withoutData(value), fields))
-                .filter(parts -> parts.maxCarriedSize() <= roomBytes)
+                .filter(parts -> parts.maxCarriedSize() <= freeBytes)
                 .findFirst()
                 .orElse(onlyFields);
     }
 
     private static Optional<Decoded> withoutData(Optional<Decoded> part) {
-        return part.map(decoded -> decoded.json().isPresent() ? decoded.withError(NO_ROOM) : decoded);
+        return part.map(decoded -> decoded.json().isPresent() ? decoded.withError(DOES_NOT_FIT) : decoded);
     }
 
     void write(JsonGenerator json) throws IOException {

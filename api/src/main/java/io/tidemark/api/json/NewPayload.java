@@ -30,7 +30,7 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
 
     /** Encodes the data of the keys and values that have a schema. */
     public interface Encoder {
-        /** @param where the place in the request body; error messages begin with it */
+        /** @param where the path in the request body; error messages begin with it */
         NewPayload encode(SchemaChoice choice, Bytes json, String where);
     }
 

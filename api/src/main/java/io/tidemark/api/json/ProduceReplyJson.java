@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class ProduceReplyJson {
     private static final Bytes LINE_END = Bytes.utf8("\n");
 
-    /** The room for the names of the two lists. */
+    /** The bytes reserved for the names of the two lists. */
     private static final int FRAME_BYTES = 100;
 
     private final String clusterId;
@@ -80,20 +80,20 @@ public final class ProduceReplyJson {
      * error in place of the results would make the client send stored records again.
      */
     private static List<Bytes> reports(int count, IntFunction<Bytes> report) {
-        long roomBytes = HttpLimits.MAX_CARRIED_BYTES - FRAME_BYTES - count * GatewayResponse.sizeOf(LINE_END);
+        long freeBytes = HttpLimits.MAX_CARRIED_BYTES - FRAME_BYTES - count * GatewayResponse.sizeOf(LINE_END);
         List<Bytes> whole = new ArrayList<>(count);
         long sizeBytes = 0;
-        for (int i = 0; i < count && sizeBytes <= roomBytes; i++) {
+        for (int i = 0; i < count && sizeBytes <= freeBytes; i++) {
             whole.add(report.apply(i));
             sizeBytes += GatewayResponse.sizeOf(whole.get(i));
         }
-        return sizeBytes <= roomBytes
+        return sizeBytes <= freeBytes
                 ? whole
                 : IntStream.range(0, count)
                         .mapToObj(i -> ReportShortener.within(
                                 (ObjectNode)
                                         StrictJsonMapper.read(report.apply(i).utf8()),
-                                roomBytes / count))
+                                freeBytes / count))
                         .toList();
     }
 
@@ -116,8 +116,8 @@ public final class ProduceReplyJson {
         report.setAll(error.get().toJson());
         if (result instanceof ResultOrError.Success<RecordAppendResult> earlier) {
             // The sender can look up the other record that its key has stored.
-            Bytes place = StrictJsonMapper.writeObject(json -> writeStored(json, record, earlier.value()));
-            report.setAll((ObjectNode) StrictJsonMapper.read(place.utf8()));
+            Bytes position = StrictJsonMapper.writeObject(json -> writeStored(json, record, earlier.value()));
+            report.setAll((ObjectNode) StrictJsonMapper.read(position.utf8()));
         } else if (!record.warnings().isEmpty()) {
             report.put("warning", String.join(" ", record.warnings()));
         }

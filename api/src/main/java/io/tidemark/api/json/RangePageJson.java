@@ -30,10 +30,16 @@ import java.util.TreeMap;
 
 /** Writes one page of a time range as JSON, and says how much of it a record needs. Thread-safe. */
 public final class RangePageJson {
-    /** The room for the token and the lost offsets of 1,000 partitions, or for two tokens and their end offsets. */
+    /**
+     * The bytes reserved for the token and the lost offsets of 1,000 partitions, or for two tokens and their end
+     * offsets.
+     */
     public static final int MAX_PROGRESS_BYTES = 130_000;
 
-    /** The room for the held back offsets of 1,000 partitions. A committed read takes it from that of its records. */
+    /**
+     * The bytes reserved for the held back offsets of 1,000 partitions. A committed read takes it from that of its
+     * records.
+     */
     public static final int MAX_HELD_BACK_BYTES = 80_000;
 
     static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - MAX_PROGRESS_BYTES;

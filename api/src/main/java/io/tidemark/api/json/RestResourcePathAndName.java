@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public record RestResourcePathAndName(String path, String name) {
     private static final String CLUSTERS = "/v3/clusters";
 
-    /** The room for the kind and the two links of a list. */
+    /** The bytes reserved for the kind and the two links of a list. */
     private static final int LIST_FRAME_BYTES = 2_000;
 
     public static RestResourcePathAndName cluster(String id) {

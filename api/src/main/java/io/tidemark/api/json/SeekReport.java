@@ -3,7 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.delivery.SeekEffect;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.Move;
 import io.tidemark.wire.ProblemData;
 import java.util.List;
@@ -17,15 +17,15 @@ public final class SeekReport {
     private final boolean validatesOnly;
     private final boolean maySkip;
     private List<SeekEffect> effects = List.of();
-    private long skippedWithoutConsent;
+    private long skippedWithoutConfirmation;
 
     /**
      * @param isToTime only a seek to a time needs confirmation, because a caller who specifies an offset knows what it
      *     skips
      */
-    public SeekReport(boolean isToTime, boolean validatesOnly, List<Consent> allowed) {
+    public SeekReport(boolean isToTime, boolean validatesOnly, List<RiskyChange> allowed) {
         this.validatesOnly = validatesOnly;
-        this.maySkip = !isToTime || allowed.contains(Consent.SKIP_RECORDS);
+        this.maySkip = !isToTime || allowed.contains(RiskyChange.SKIP_RECORDS);
     }
 
     public void log(ApiRequest request, Change change) {
@@ -43,19 +43,19 @@ public final class SeekReport {
     /** Returns whether to perform the seek. A new reader has no unprocessed records, so it needs no confirmation. */
     public boolean approves(List<SeekEffect> planned, boolean isNewReader) {
         effects = planned;
-        skippedWithoutConsent = maySkip || validatesOnly || isNewReader
+        skippedWithoutConfirmation = maySkip || validatesOnly || isNewReader
                 ? 0
                 : planned.stream().mapToLong(SeekEffect::skipped).sum();
-        return skippedWithoutConsent == 0 && !validatesOnly;
+        return skippedWithoutConfirmation == 0 && !validatesOnly;
     }
 
     /** Returns the report, or throws CONSENT_NEEDED if the seek was not made for that reason. */
     public List<Move> moves(String topic) {
-        if (skippedWithoutConsent > 0) {
-            String reason = skippedWithoutConsent == 1
+        if (skippedWithoutConfirmation > 0) {
+            String reason = skippedWithoutConfirmation == 1
                     ? "This seek skips 1 unprocessed record."
-                    : String.format(Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConsent);
-            throw Consents.refusal(List.of(new ProblemData.Need(Consent.SKIP_RECORDS, reason)));
+                    : String.format(Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConfirmation);
+            throw Confirmations.refusal(List.of(new ProblemData.Need(RiskyChange.SKIP_RECORDS, reason)));
         }
         return effects.stream()
                 .map(effect -> new Move(

@@ -70,7 +70,7 @@ public enum RequiredPermission {
         this.also = Optional.of(also);
     }
 
-    /** Returns the rights of which the caller needs one before the handler runs; empty if it needs none. */
+    /** Returns the permissions of which the caller needs one before the handler runs; empty if it needs none. */
     public List<Right> anyOf() {
         return anyOf;
     }

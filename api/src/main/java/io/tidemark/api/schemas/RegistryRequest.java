@@ -26,8 +26,8 @@ record RegistryRequest(ApiRequest request) {
     private static final List<String> RULE_SETS = List.of("ruleSet", "defaultRuleSet", "overrideRuleSet");
     private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
-    SubjectRights rights() {
-        return new SubjectRights(request.permissions());
+    SubjectPermissions permissions() {
+        return new SubjectPermissions(request.permissions());
     }
 
     /** Returns the subject in the path, or {@link Subject#GLOBAL} if the route has none. */
@@ -39,7 +39,7 @@ record RegistryRequest(ApiRequest request) {
 
     /** Works like {@link #subject}, and requires the right to read it. */
     String readableSubject() {
-        rights().requireRead(subject());
+        permissions().requireRead(subject());
         return subject();
     }
 

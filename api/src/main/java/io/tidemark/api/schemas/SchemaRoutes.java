@@ -70,7 +70,7 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
     private ApiReply listSchemas(RegistryRequest request) {
         Stream<SubjectReader.Entry> entries = registry.subjects()
                 .withPrefix(request.text("subjectPrefix"))
-                .filter(subject -> request.rights().maySee(subject.name()))
+                .filter(subject -> request.permissions().maySee(subject.name()))
                 .flatMap(subject -> {
                     List<SubjectVersion> versions = subject.versions(request.flag("deleted"));
                     return versions.stream()
@@ -85,7 +85,7 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
         int id = withId(request).id();
         return registry.subjects()
                 .entries(request.flag("deleted"))
-                .filter(entry -> entry.version().id() == id && request.rights().maySee(entry.subject()));
+                .filter(entry -> entry.version().id() == id && request.permissions().maySee(entry.subject()));
     }
 
     private static JsonNode nameAndNumber(SubjectReader.Entry entry) {

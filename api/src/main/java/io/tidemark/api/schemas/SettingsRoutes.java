@@ -51,7 +51,7 @@ record SettingsRoutes(SubjectSettings settings) {
     }
 
     private ApiReply updateConfig(RegistryRequest request) {
-        request.rights().requireConfigure(request.subject());
+        request.permissions().requireConfigure(request.subject());
         JsonNode body = request.body();
         for (String setting : REFUSED) {
             if (asksForSomething(body.path(setting))) {
@@ -88,7 +88,7 @@ record SettingsRoutes(SubjectSettings settings) {
     }
 
     private ApiReply resetConfig(RegistryRequest request) {
-        request.rights().requireConfigure(request.subject());
+        request.permissions().requireConfigure(request.subject());
         return config(applying(request, settings.removeConfig(request.subject())));
     }
 
@@ -104,9 +104,9 @@ record SettingsRoutes(SubjectSettings settings) {
         Mode mode = RegistryRequest.choice(request.body(), "mode", Mode.class, SchemaError.BAD_MODE)
                 .orElseThrow(() -> SchemaError.BAD_MODE.exception("The field mode is missing."));
         if (mode == Mode.IMPORT) {
-            request.rights().requireImport();
+            request.permissions().requireImport();
         } else {
-            request.rights().requireConfigure(request.subject());
+            request.permissions().requireConfigure(request.subject());
         }
         request.request().describeChange(Change.of("mode", mode));
         settings.setMode(request.subject(), mode);
@@ -114,7 +114,7 @@ record SettingsRoutes(SubjectSettings settings) {
     }
 
     private ApiReply resetMode(RegistryRequest request) {
-        request.rights().requireConfigure(request.subject());
+        request.permissions().requireConfigure(request.subject());
         return mode(settings.removeMode(request.subject()).modeOrDefault());
     }
 

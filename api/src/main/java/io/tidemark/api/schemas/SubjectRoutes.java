@@ -59,7 +59,7 @@ record SubjectRoutes(SchemaRegistry registry) {
                 .withPrefix(request.text("subjectPrefix"))
                 .filter(isListed)
                 .map(Subject::name)
-                .filter(request.rights()::maySee);
+                .filter(request.permissions()::maySee);
         return replies(request).list(names, TextNode::valueOf);
     }
 
@@ -81,9 +81,9 @@ record SubjectRoutes(SchemaRegistry registry) {
         JsonNode body = request.body();
         Optional<Registrar.Origin> origin = SchemaRequestJson.origin(body);
         if (origin.isPresent()) {
-            request.rights().requireImport();
+            request.permissions().requireImport();
         } else {
-            request.rights().requireRegister(subject);
+            request.permissions().requireRegister(subject);
         }
         // The records of an imported id exist already, and have numbered its messages.
         SchemaDefinition definition = definition(request, body, origin.isEmpty() && request.flag("normalize"));
@@ -122,7 +122,7 @@ record SubjectRoutes(SchemaRegistry registry) {
     }
 
     private ApiReply deleteSubject(RegistryRequest request) {
-        request.rights().requireDelete(request.subject());
+        request.permissions().requireDelete(request.subject());
         request.request().describeChange(Change.of("permanent", request.flag("permanent")));
         ArrayNode numbers = JsonNodeFactory.instance.arrayNode();
         registry.deleter()
@@ -132,7 +132,7 @@ record SubjectRoutes(SchemaRegistry registry) {
     }
 
     private ApiReply deleteVersion(RegistryRequest request) {
-        request.rights().requireDelete(request.subject());
+        request.permissions().requireDelete(request.subject());
         request.request().describeChange(Change.of("permanent", request.flag("permanent")));
         int number = registry.deleter().deleteVersion(request.subject(), request.version(), request.flag("permanent"));
         return ApiReply.json(200, IntNode.valueOf(number));
@@ -164,7 +164,7 @@ record SubjectRoutes(SchemaRegistry registry) {
 
     private static SchemaDefinition definition(RegistryRequest request, JsonNode body, boolean normalizes) {
         SchemaDefinition definition = SchemaRequestJson.definition(body, normalizes);
-        request.rights().requireReferences(definition);
+        request.permissions().requireReferences(definition);
         return definition;
     }
 

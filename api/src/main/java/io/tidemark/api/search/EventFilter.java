@@ -3,7 +3,7 @@ package io.tidemark.api.search;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.schemas.registry.SchemaLookup;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Tests the records of one call to a subscriber against its patterns, by the rules of Lambda. Used by one thread. */
-public final class EventFilter implements RecordFilter {
+public final class EventFilter implements DeliveryFilter {
     public static final int MAX_PATTERNS = 10;
     public static final int MAX_CHARS = 4_096;
 
@@ -29,7 +29,7 @@ public final class EventFilter implements RecordFilter {
     }
 
     /** Returns what makes the filters of subscriptions: for the records that match at least one pattern. */
-    public static RecordFilter.Compiler compiler(SchemaLookup schemas) {
+    public static DeliveryFilter.Compiler compiler(SchemaLookup schemas) {
         return patterns -> compile(patterns).map(valid -> new EventFilter(valid, new RecordDecoder(schemas)));
     }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Says whether JSON may have a field that meets a condition, or that it cannot compare. It parses nothing, but tests the
- * value behind each place of the field's name, at any depth. A wrong place can only let a record through to the parser.
- * Escapes must not hide the name. Thread-safe.
+ * Says whether JSON may have a field that meets a condition, or that it cannot compare. It parses nothing, but tests
+ * the value behind each position of the field's name, at any depth. A wrong position can only let a record through to
+ * the parser. Escapes must not hide the name. Thread-safe.
  */
 final class FieldProbe implements Predicate<Bytes> {
     private static final List<Bytes> WORDS = List.of(Bytes.utf8("true"), Bytes.utf8("false"), Bytes.utf8("null"));

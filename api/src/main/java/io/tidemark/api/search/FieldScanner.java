@@ -107,7 +107,7 @@ final class FieldScanner {
     private Fields scan(StoredRecord record, Optional<Source> key, Optional<Source> value) throws TooCostlyException {
         WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         try {
-            JsonTreeReader trees = new JsonTreeReader(parsers, memory);
+            RecordTreeReader trees = new RecordTreeReader(parsers, memory);
             return new Fields(read(key, trees), read(value, trees), readHeaders(record, trees), memory);
         } catch (TooCostlyException | RuntimeException | Error e) {
             memory.close();
@@ -148,7 +148,7 @@ final class FieldScanner {
                 .map(cause -> new Undecoded(cause, decoder.decode(part, record).isPresent()));
     }
 
-    private List<Header> readHeaders(StoredRecord record, JsonTreeReader trees) throws TooCostlyException {
+    private List<Header> readHeaders(StoredRecord record, RecordTreeReader trees) throws TooCostlyException {
         PathNode headerPaths = paths.child(EventFilter.HEADERS);
         if (headerPaths == null) {
             return List.of();
@@ -165,7 +165,7 @@ final class FieldScanner {
         return headers;
     }
 
-    private Optional<Part> read(Optional<Source> given, JsonTreeReader trees) throws TooCostlyException {
+    private Optional<Part> read(Optional<Source> given, RecordTreeReader trees) throws TooCostlyException {
         if (given.isEmpty()) {
             return Optional.empty();
         }
@@ -188,7 +188,7 @@ final class FieldScanner {
                         || StrictUtf8Codec.decode(bytes.toByteArray()).isPresent());
     }
 
-    private Part withLine(Part part, PathNode valuePaths, JsonTreeReader trees) throws TooCostlyException {
+    private Part withLine(Part part, PathNode valuePaths, RecordTreeReader trees) throws TooCostlyException {
         // A producer that serializes its values as JSON stores a log line as a JSON string.
         Bytes text = part.json().orElse(null) instanceof Scalar string ? Bytes.utf8(string.text()) : part.bytes();
         Optional<ParsedLine> line = formats.parse(text);

@@ -309,7 +309,7 @@ sealed interface FilterCondition {
         }
     }
 
-    /** Returns how many places of the wildcards a comparison may have to follow at once. */
+    /** Returns how many positions of the wildcards a comparison may have to follow at once. */
     private static int wildcardStates(JsonNode allowed, Machine machine) {
         int states = stars(allowed) == 0
                 ? 0

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.TopicName;
@@ -45,7 +45,7 @@ class HttpSubscriberInvokerIT {
             3,
             TimestampType.CREATE_TIME,
             new StoredRecord(3, 1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())));
-    private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
+    private static final Response STOPPING = new Response.Unavailable("the server is stopping", false);
 
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final HttpSubscriberInvoker invoker =
@@ -74,11 +74,11 @@ class HttpSubscriberInvokerIT {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     }
 
-    private Answer answer(int status, String body) {
-        return answer(url(), status, body);
+    private Response response(int status, String body) {
+        return response(url(), status, body);
     }
 
-    private Answer answer(String function, int status, String body) {
+    private Response response(String function, int status, String body) {
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -118,7 +118,7 @@ class HttpSubscriberInvokerIT {
             503 | later                                 | Unavailable
             """)
     void httpStatusAndBodyDecideWhetherTheDeliverySucceeded(int status, String body, String expected) {
-        assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
+        assertThat(response(status, body).getClass().getSimpleName()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -128,7 +128,7 @@ class HttpSubscriberInvokerIT {
             in            | 500 | {"errorMessage":"no /stock?item=7"}       | no /stock?item=7
             """)
     void errorThatQuotesTheUrlLosesItsSecrets(String path, int status, String body, String error) {
-        assertThat(answer(url() + path, status, body)).isEqualTo(new Answer.Failed(Optional.empty(), error));
+        assertThat(response(url() + path, status, body)).isEqualTo(new Response.Failed(Optional.empty(), error));
     }
 
     @Test
@@ -136,7 +136,7 @@ class HttpSubscriberInvokerIT {
         String body =
                 "{'othersHandled':true,'batchItemFailures':[{'itemIdentifier':{'partition':'orders-0','offset':3}}]}";
 
-        assertThat(((Answer.Failed) answer(200, body.replace('\'', '"'))).onlyFailed())
+        assertThat(((Response.Failed) response(200, body.replace('\'', '"'))).onlyFailed())
                 .containsExactly(0);
     }
 
@@ -156,13 +156,13 @@ class HttpSubscriberInvokerIT {
 
     @Test
     void answerAboveLambdasLimitIsAFailure() {
-        assertThat(answer(200, "{}" + " ".repeat(6 << 20))).asString().contains("larger than 6 MiB");
+        assertThat(response(200, "{}" + " ".repeat(6 << 20))).asString().contains("larger than 6 MiB");
     }
 
     @Test
     void answerWithTooManyTokensIsAFailure() {
-        assertThat(answer(200, "{\"batchItemFailures\":[],\"a\":[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]}"))
-                .isInstanceOf(Answer.Failed.class);
+        assertThat(response(200, "{\"batchItemFailures\":[],\"a\":[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]}"))
+                .isInstanceOf(Response.Failed.class);
     }
 
     @Test
@@ -192,7 +192,7 @@ class HttpSubscriberInvokerIT {
                 new HttpSubscriberInvoker("test", Duration.ofMillis(500), Clock.systemUTC())) {
             assertThat(impatient.call(url(), RECORDS))
                     .isInstanceOfSatisfying(
-                            Answer.Failed.class,
+                            Response.Failed.class,
                             failed -> assertThat(failed.error()).startsWith("no response within"));
         }
     }
@@ -201,8 +201,8 @@ class HttpSubscriberInvokerIT {
     void functionThatClosesTheConnectionIsReportedAsFailed() {
         server.createContext("/", HttpExchange::close);
         assertThat(invoker.call(url(), RECORDS))
-                .isInstanceOf(Answer.Failed.class)
-                .matches(Answer::mayRun);
+                .isInstanceOf(Response.Failed.class)
+                .matches(Response::mayRun);
     }
 
     /** Python's http.server speaks HTTP/1.0, and closes the connection only when its handler returns. */
@@ -216,7 +216,7 @@ class HttpSubscriberInvokerIT {
         });
 
         assertThat(List.of(invoker.call(url, RECORDS), invoker.call(url, RECORDS)))
-                .containsOnly(new Answer.Handled());
+                .containsOnly(new Response.Handled());
     }
 
     @Test
@@ -224,8 +224,8 @@ class HttpSubscriberInvokerIT {
         String url = serveSockets(socket -> readUntil(socket, "\r\n\r\n"));
 
         assertThat(invoker.call(url, largerThanTheBuffersOfASocket()))
-                .isInstanceOf(Answer.Unavailable.class)
-                .matches(answer -> !answer.mayRun());
+                .isInstanceOf(Response.Unavailable.class)
+                .matches(response -> !response.mayRun());
     }
 
     /** Linux does this to connections for which a server has no room, after the client has sent all. */
@@ -234,7 +234,7 @@ class HttpSubscriberInvokerIT {
     void resetAmongManyCallsMeansThatTheServerHadNoRoom(int calls, String expected) throws IOException {
         try (ServerSocket listener = new ServerSocket(0, calls, InetAddress.getLoopbackAddress())) {
             List<Socket> waiting = new ArrayList<>();
-            CompletableFuture<Answer> last = new CompletableFuture<>();
+            CompletableFuture<Response> last = new CompletableFuture<>();
             for (int i = 0; i < calls; i++) {
                 last = CompletableFuture.supplyAsync(
                         () -> invoker.call("http://127.0.0.1:" + listener.getLocalPort(), RECORDS),
@@ -259,7 +259,7 @@ class HttpSubscriberInvokerIT {
         });
 
         assertThat(invoker.call(url, largerThanTheBuffersOfASocket()))
-                .isEqualTo(new Answer.Failed(Optional.empty(), "HTTP status 413"));
+                .isEqualTo(new Response.Failed(Optional.empty(), "HTTP status 413"));
     }
 
     @ParameterizedTest
@@ -284,14 +284,14 @@ class HttpSubscriberInvokerIT {
                             + "\r\nContent-Length: 0\r\n\r\n");
         });
 
-        assertThat(((Answer.Unavailable) invoker.call(url, RECORDS)).retryAfter())
+        assertThat(((Response.Unavailable) invoker.call(url, RECORDS)).retryAfter())
                 .hasSeconds(seconds);
     }
 
     @ParameterizedTest
     @CsvSource({"404, true", "401, false", "429, false", "503, false"})
     void onlyStatus404MayBeMeantForOneRecord(int status, boolean expected) {
-        assertThat(((Answer.Unavailable) answer(status, "")).mayTakeOthers()).isEqualTo(expected);
+        assertThat(((Response.Unavailable) response(status, "")).mayTakeOthers()).isEqualTo(expected);
     }
 
     /** In the result, @ names the second of three records, and # is the same as a string. */
@@ -320,12 +320,12 @@ class HttpSubscriberInvokerIT {
         String list = "'batchItemFailures':[{'itemIdentifier':{'partition':'orders-0','offset':4}}]";
         String fields = result.replace("@", list.replace("'", "\"")).replace("#", list.replace("'", "\\\""));
 
-        Answer answer = invoker.call(serve(200, "Server: test", "{\"statusCode\":" + fields + "}"), records);
+        Response response = invoker.call(serve(200, "Server: test", "{\"statusCode\":" + fields + "}"), records);
 
         assertThat(
-                        answer instanceof Answer.Unavailable pause
+                        response instanceof Response.Unavailable pause
                                 ? pause.retryAfter().toSeconds() + " " + pause.handled()
-                                : answer.getClass().getSimpleName())
+                                : response.getClass().getSimpleName())
                 .isEqualTo(expected);
     }
 
@@ -349,7 +349,7 @@ class HttpSubscriberInvokerIT {
         String entry = "{'itemIdentifier':{'partition':'orders-0','offset':4},'reason':'no /?sig=secret'}";
         String url = serve(status, "Retry-After: 7", body.replace("@", entry.replace('\'', '"')));
 
-        Answer.Unavailable refusal = (Answer.Unavailable) invoker.call(url + "?sig=secret", records);
+        Response.Unavailable refusal = (Response.Unavailable) invoker.call(url + "?sig=secret", records);
 
         assertThat(new TreeSet<>(refusal.handled())).hasToString(handled);
         assertThat(refusal.retryAfter()).hasSeconds(status == 404 ? 0 : 7);
@@ -363,10 +363,10 @@ class HttpSubscriberInvokerIT {
                 {"batchItemFailures": [{"itemIdentifier": {"partition": "orders-0", "offset": %d},
                   "reason": "no /?sig=secret", "reject": true, "tried": %b}]}""".formatted(RECORDS.get(0).sourceOffset(), tried);
 
-        Answer answer = invoker.call(serve(429, "Retry-After: 7", body) + "?sig=secret", RECORDS);
+        Response response = invoker.call(serve(429, "Retry-After: 7", body) + "?sig=secret", RECORDS);
 
-        assertThat(((Answer.Unavailable) answer).firstLeft()).isZero();
-        assertThat(answer.failureOf(0).map(failed -> failed.rejected() + failed.reasonOf(0)))
+        assertThat(((Response.Unavailable) response).firstLeft()).isZero();
+        assertThat(response.failureOf(0).map(failed -> failed.rejected() + failed.reasonOf(0)))
                 .isEqualTo(tried ? Optional.of("[0]no /?***") : Optional.empty());
     }
 
@@ -382,12 +382,12 @@ class HttpSubscriberInvokerIT {
             """)
     void errorNamesAnEncodingOrARedirect(int status, String header, String body, String error) throws IOException {
         assertThat(invoker.call(serve(status, header, body), RECORDS))
-                .isEqualTo(error == null ? new Answer.Handled() : new Answer.Failed(Optional.empty(), error));
+                .isEqualTo(error == null ? new Response.Handled() : new Response.Failed(Optional.empty(), error));
     }
 
     @Test
     void errorHasAsMuchOfTheBodyAsAReasonMayHave() {
-        assertThat(((Answer.Failed) answer(500, "🙂".repeat(1_001))).error())
+        assertThat(((Response.Failed) response(500, "🙂".repeat(1_001))).error())
                 .isEqualTo("HTTP status 500: " + "🙂".repeat(1_000) + "…");
     }
 
@@ -406,7 +406,7 @@ class HttpSubscriberInvokerIT {
         String body = "{'batchItemFailures':[{'itemIdentifier':{'partition':'orders-0','offset':3},"
                 + "'reason':'no /in?sig=secret','reject':true}]}";
 
-        Answer.Failed failed = (Answer.Failed) answer(url() + "in?sig=secret", 200, body.replace('\'', '"'));
+        Response.Failed failed = (Response.Failed) response(url() + "in?sig=secret", 200, body.replace('\'', '"'));
 
         assertThat(List.of(failed.error(), failed.reasonOf(0))).containsOnly("no /in?***");
         assertThat(failed.rejected()).containsExactly(0);
@@ -414,7 +414,7 @@ class HttpSubscriberInvokerIT {
 
     @Test
     void storedUrlWithAnImpossiblePortIsNotCalled() {
-        assertThat(invoker.call("http://127.0.0.1:99999/", RECORDS)).isInstanceOf(Answer.Unavailable.class);
+        assertThat(invoker.call("http://127.0.0.1:99999/", RECORDS)).isInstanceOf(Response.Unavailable.class);
     }
 
     @ParameterizedTest
@@ -473,18 +473,18 @@ class HttpSubscriberInvokerIT {
     void callToAStoppedServerIsReportedAsUnavailable() {
         String url = url();
         server.stop(0);
-        assertThat(invoker.call(url, RECORDS)).isInstanceOf(Answer.Unavailable.class);
+        assertThat(invoker.call(url, RECORDS)).isInstanceOf(Response.Unavailable.class);
     }
 
     @Test
     void failedTlsHandshakeIsReportedAsUnavailable() throws IOException {
         try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Answer> answer = CompletableFuture.supplyAsync(
+            CompletableFuture<Response> response = CompletableFuture.supplyAsync(
                     () -> invoker.call("https://127.0.0.1:" + plain.getLocalPort() + "/", RECORDS));
             try (Socket socket = plain.accept()) {
                 socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.UTF_8));
 
-                assertThat(answer.join()).isInstanceOf(Answer.Unavailable.class);
+                assertThat(response.join()).isInstanceOf(Response.Unavailable.class);
             }
         }
     }

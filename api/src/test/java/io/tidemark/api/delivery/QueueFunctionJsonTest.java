@@ -16,7 +16,7 @@ final class QueueFunctionJsonTest {
             .with(new Failure("dropped", 0));
 
     @Test
-    void functionWaitsWhileLostCallsTakeAllPlaces() {
+    void functionWaitsWhileLostCallsTakeAllPermits() {
         QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 29_999);
 
         assertThat(function.state()).isEqualTo(QueueFunctionData.State.WAITING);
@@ -24,7 +24,7 @@ final class QueueFunctionJsonTest {
     }
 
     @Test
-    void functionRunsOnceAPlaceIsFree() {
+    void functionRunsOnceAPermitIsFree() {
         QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 30_000);
 
         assertThat(function.state()).isEqualTo(QueueFunctionData.State.RUNNING);

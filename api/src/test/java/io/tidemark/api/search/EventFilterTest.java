@@ -8,8 +8,8 @@ import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter;
-import io.tidemark.delivery.RecordFilter.Verdict;
+import io.tidemark.delivery.DeliveryFilter;
+import io.tidemark.delivery.DeliveryFilter.Verdict;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
@@ -173,7 +173,7 @@ final class EventFilterTest {
         {'key':[{'numeric':['>',9007199254740993]}]} | key: Cannot compare number : 9007199254740993. Round it to 15 digits
         {'headers':['shop']}                    | headers must be an object
         """)
-    void wrongPatternIsRefusedWithItsPlace(String pattern, String reason) {
+    void wrongPatternIsRefusedWithItsPosition(String pattern, String reason) {
         assertThat(refusal(PAID, pattern)).startsWith("Filter 2 is not valid: " + reason);
     }
 
@@ -212,7 +212,7 @@ final class EventFilterTest {
 
     @Test
     void recordThatNeedsTooManyStepsIsTooCostly() {
-        RecordFilter filter = filter("{'value':{'a':[{'wildcard':'*a*a*a*b'}]}}");
+        DeliveryFilter filter = filter("{'value':{'a':[{'wildcard':'*a*a*a*b'}]}}");
 
         assertThat(filter.test(record("{'a':[" + "1,".repeat(100_000) + "1]}"))).isEqualTo(Verdict.TOO_COSTLY);
         assertThat(filter.test(record("{'a':'" + "a".repeat(1_000_000) + "'}"))).isEqualTo(Verdict.TOO_COSTLY);
@@ -244,7 +244,7 @@ final class EventFilterTest {
     private static List<Boolean> compareWithEventRuler(String pattern, Random random) {
         // In an array of objects, "exists: false" differs on purpose.
         boolean objectsInArrays = !pattern.contains(ABSENT);
-        RecordFilter filter = filter(pattern);
+        DeliveryFilter filter = filter(pattern);
         Machine ruler = Machine.builder().build();
         assertDoesNotThrow(() -> ruler.addRule("rule", json(pattern)));
         List<Boolean> matches = new ArrayList<>();
@@ -289,17 +289,17 @@ final class EventFilterTest {
         };
     }
 
-    private static RecordFilter filter(String... patterns) {
+    private static DeliveryFilter filter(String... patterns) {
         return value(compile(patterns));
     }
 
     private static String refusal(String... patterns) {
-        return ((ResultOrError.Failure<RecordFilter>) compile(patterns))
+        return ((ResultOrError.Failure<DeliveryFilter>) compile(patterns))
                 .details()
                 .message();
     }
 
-    private static ResultOrError<RecordFilter> compile(String... patterns) {
+    private static ResultOrError<DeliveryFilter> compile(String... patterns) {
         return EventFilter.compiler(SCHEMAS)
                 .compile(Stream.of(patterns).map(EventFilterTest::json).toList());
     }

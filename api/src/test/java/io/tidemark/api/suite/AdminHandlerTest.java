@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -23,7 +23,7 @@ abstract class AdminHandlerTest {
 
     @BeforeEach
     void createOrders() {
-        HttpAnswer created = api.post(TOPICS, """
+        ApiResponse created = api.post(TOPICS, """
             {"topic_name":"orders","partitions_count":3,"configs":[{"name":"retention.ms","value":"-1"}]}\
             """);
         assertThat(created.status()).isEqualTo(201);
@@ -35,7 +35,7 @@ abstract class AdminHandlerTest {
         assertThat(api.get("/v3/clusters").json().at("/data/0/cluster_id").textValue())
                 .isEqualTo("test");
         assertThat(api.get("/v3/clusters/test").json().path("kind").textValue()).isEqualTo("KafkaCluster");
-        HttpAnswer other = api.get("/v3/clusters/other");
+        ApiResponse other = api.get("/v3/clusters/other");
         assertThat(other.status()).isEqualTo(404);
         assertThat(other.json().path("error_code").intValue()).isEqualTo(40401);
     }
@@ -66,7 +66,7 @@ abstract class AdminHandlerTest {
         assertThat(api.send("DELETE", ORDERS, Map.of(), "").status()).isEqualTo(204);
 
         assertThat(api.get(TOPICS).json().path("data")).isEmpty();
-        HttpAnswer gone = api.get(ORDERS);
+        ApiResponse gone = api.get(ORDERS);
         assertThat(gone.status()).isEqualTo(404);
         assertThat(gone.json().path("error_code").intValue()).isEqualTo(40403);
         assertThat(gone.json().path("kafka_error").textValue()).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
@@ -97,7 +97,7 @@ abstract class AdminHandlerTest {
                 "{\"topic_name\":\"b\",\"configs\":[{\"name\":\"no.such\",\"value\":\"1\"}]} | INVALID_CONFIG",
             })
     void invalidCreateTopicRequestReturns400WithTheKafkaErrorName(String body, String error) {
-        HttpAnswer rejected = api.post(TOPICS, body);
+        ApiResponse rejected = api.post(TOPICS, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("error_code").intValue()).isEqualTo(40002);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo(error);
@@ -119,7 +119,7 @@ abstract class AdminHandlerTest {
                         + " | the same",
             })
     void createTopicWithInvalidBodyReturnsAnErrorWithTheReason(String body, String message) {
-        HttpAnswer rejected = api.post(TOPICS, body);
+        ApiResponse rejected = api.post(TOPICS, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("error_code").intValue()).isEqualTo(40000);
         assertThat(rejected.json().path("message").textValue()).contains(message);
@@ -127,7 +127,7 @@ abstract class AdminHandlerTest {
 
     @Test
     void createTopicWithValidateOnlyCreatesNothing() {
-        HttpAnswer valid = api.post(TOPICS, "{\"topic_name\":\"b\",\"replication_factor\":3,\"validate_only\":true}");
+        ApiResponse valid = api.post(TOPICS, "{\"topic_name\":\"b\",\"replication_factor\":3,\"validate_only\":true}");
 
         assertThat(valid.status()).isEqualTo(200);
         assertThat(valid.json().path("topic_name").textValue()).isEqualTo("b");
@@ -139,7 +139,7 @@ abstract class AdminHandlerTest {
 
     @Test
     void httpPatchAddsPartitionsToATopic() {
-        HttpAnswer grown = api.send("PATCH", ORDERS, JSON, "{\"partitions_count\":5}");
+        ApiResponse grown = api.send("PATCH", ORDERS, JSON, "{\"partitions_count\":5}");
 
         assertThat(grown.json().path("partitions_count").intValue()).isEqualTo(5);
         assertThat(api.post(ORDERS + "/records", "{\"partition_id\":4}")
@@ -147,7 +147,7 @@ abstract class AdminHandlerTest {
                         .path("offset")
                         .intValue())
                 .isZero();
-        HttpAnswer smaller = api.send("PATCH", ORDERS, JSON, "{\"partitions_count\":4}");
+        ApiResponse smaller = api.send("PATCH", ORDERS, JSON, "{\"partitions_count\":4}");
         assertThat(smaller.json().path("kafka_error").textValue()).isEqualTo("INVALID_PARTITIONS");
         assertThat(api.send("PATCH", ORDERS, JSON, "{}").status()).isEqualTo(400);
     }
@@ -191,7 +191,7 @@ abstract class AdminHandlerTest {
         assertThat(value("retention.ms")).isEqualTo("-1");
         assertThat(value("cleanup.policy")).isEqualTo("compact");
 
-        HttpAnswer rejected = api.post(alter, """
+        ApiResponse rejected = api.post(alter, """
             {"data":[{"name":"cleanup.policy","operation":"DELETE"},
                      {"name":"retention.ms","operation":"SET","value":"x"}]}\
             """);
@@ -229,7 +229,7 @@ abstract class AdminHandlerTest {
     void deleteRecordsReturnsOneResultForEachPartition() {
         api.post(ORDERS + "/records", "{\"partition_id\":1} {\"partition_id\":1} {\"partition_id\":2}");
 
-        HttpAnswer deleted = api.post(ORDERS + "/records:delete", """
+        ApiResponse deleted = api.post(ORDERS + "/records:delete", """
             {"partitions":[{"partition_id":1,"before_offset":1},{"partition_id":9,"before_offset":1},
                            {"partition_id":2,"before_offset":-1},{"partition_id":0,"before_offset":5}]}\
             """);

@@ -9,9 +9,9 @@ public interface ApiHost extends AutoCloseable {
     void start(HandlerDependencies service);
 
     /** @param target the path and query of the URL */
-    InMemoryApiClient.HttpAnswer send(String method, String target, Map<String, String> headers, byte[] body);
+    InMemoryApiClient.ApiResponse send(String method, String target, Map<String, String> headers, byte[] body);
 
-    default InMemoryApiClient.HttpAnswer send(String method, String target, Map<String, String> headers, String body) {
+    default InMemoryApiClient.ApiResponse send(String method, String target, Map<String, String> headers, String body) {
         return send(method, target, headers, body.getBytes(StandardCharsets.UTF_8));
     }
 

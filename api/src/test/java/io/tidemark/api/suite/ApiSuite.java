@@ -11,7 +11,7 @@ public abstract class ApiSuite {
     class ConditionalWrites extends ConditionalWriteRoutesTest {}
 
     @Nested
-    class Consents extends ConsentTest {}
+    class Confirmations extends ConfirmationTest {}
 
     @Nested
     class FirstPage extends FirstPageTest {}

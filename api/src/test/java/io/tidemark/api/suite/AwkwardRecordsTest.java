@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,8 +73,8 @@ abstract class AwkwardRecordsTest {
     @Test
     @Exhaustive
     void bodyThatFitsNoFormatIsRefusedWithTheLimitsAndAWayThatWorks() {
-        HttpAnswer json = api.post(TOPICS + "/t/records", " ".repeat(6_000_001));
-        HttpAnswer batch = api.sendBinary(
+        ApiResponse json = api.post(TOPICS + "/t/records", " ".repeat(6_000_001));
+        ApiResponse batch = api.sendBinary(
                 "POST",
                 TOPICS + "/t/partitions/0/records",
                 Map.of("content-type", "application/octet-stream"),
@@ -85,8 +85,8 @@ abstract class AwkwardRecordsTest {
                 .isEqualTo(tooLarge(batch));
     }
 
-    private static String tooLarge(HttpAnswer answer) {
-        assertThat(answer.status()).isEqualTo(413);
-        return answer.json().path("message").asText();
+    private static String tooLarge(ApiResponse response) {
+        assertThat(response.status()).isEqualTo(413);
+        return response.json().path("message").asText();
     }
 }

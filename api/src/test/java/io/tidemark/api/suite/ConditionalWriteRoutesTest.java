@@ -5,7 +5,7 @@ import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.RawBatchBuilder;
@@ -41,7 +41,7 @@ abstract class ConditionalWriteRoutesTest {
                 .formatted(read.path("end_offsets"), read.path("topic_id"));
 
         JsonNode stored = write("first", entry, condition).json().at("/successes/0");
-        HttpAnswer second = write("second", entry, condition);
+        ApiResponse second = write("second", entry, condition);
 
         assertThat(stored.path("offset").asLong(-1)).isZero();
         assertThat(summary(second)).isEqualTo("412 41200 " + stored.path("partition_id") + " 0");
@@ -85,11 +85,11 @@ abstract class ConditionalWriteRoutesTest {
     void recordOfAnOpenTransactionGets503() {
         new TransactionWritingProcess(env).write(0, transaction(7, 0), 0);
 
-        HttpAnswer answer = write("1", ANN, at("partition", 0));
+        ApiResponse response = write("1", ANN, at("partition", 0));
 
-        assertThat(summary(answer)).isEqualTo("503 50301 0 0");
-        assertThat(answer.headers()).containsKey("retry-after");
-        assertThat(answer.json().has("kafka_error")).isFalse();
+        assertThat(summary(response)).isEqualTo("503 50301 0 0");
+        assertThat(response.headers()).containsKey("retry-after");
+        assertThat(response.json().has("kafka_error")).isFalse();
     }
 
     @Test
@@ -111,7 +111,7 @@ abstract class ConditionalWriteRoutesTest {
         faults.lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY)
                 .loseIf(call -> call.isHeadUpdate() ? Optional.of(Loss.NO_EFFECT) : Optional.empty());
 
-        HttpAnswer unknown = write("1", ANN, at("key", 0));
+        ApiResponse unknown = write("1", ANN, at("key", 0));
         faults.heal();
 
         assertThat(unknown.status()).isEqualTo(503);
@@ -125,10 +125,10 @@ abstract class ConditionalWriteRoutesTest {
     void storeThatIsDownGets503ForTheWholeRequest() {
         faults.fail(call -> call.kind() == StoreCall.CallType.PUT_OBJECT);
 
-        HttpAnswer answer = write("1", ANN, at("key", 0));
+        ApiResponse response = write("1", ANN, at("key", 0));
 
-        assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.json().path("kafka_error").asText()).isEqualTo("KAFKA_STORAGE_ERROR");
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.json().path("kafka_error").asText()).isEqualTo("KAFKA_STORAGE_ERROR");
     }
 
     @Test
@@ -142,14 +142,14 @@ abstract class ConditionalWriteRoutesTest {
         faults.afterEach(call ->
                 env.passes(call.kind() == StoreCall.CallType.GET_OBJECT ? Duration.ofSeconds(11) : Duration.ZERO));
 
-        HttpAnswer answer = write("1", ANN, at("key", 0));
+        ApiResponse response = write("1", ANN, at("key", 0));
 
-        assertThat(summary(answer)).startsWith("409 40901 0 ");
-        for (long sent = 0; answer.status() == 409; answer = write("1", ANN, at("key", sent))) {
-            assertThat(answer.json().path("offset").asLong()).isGreaterThan(sent);
-            sent = answer.json().path("offset").asLong();
+        assertThat(summary(response)).startsWith("409 40901 0 ");
+        for (long sent = 0; response.status() == 409; response = write("1", ANN, at("key", sent))) {
+            assertThat(response.json().path("offset").asLong()).isGreaterThan(sent);
+            sent = response.json().path("offset").asLong();
         }
-        assertThat(answer.json().path("successes")).hasSize(1);
+        assertThat(response.json().path("successes")).hasSize(1);
     }
 
     @Test
@@ -178,9 +178,9 @@ abstract class ConditionalWriteRoutesTest {
     void missingTopicOrPartitionFailsEachEntryAsWithoutACondition(String topic, int partition) {
         String entry = "{'id':'a','partition_id':" + partition + "}";
 
-        HttpAnswer answer = api.post(TOPICS + "/" + topic + "/records:batch", body(entry, at("partition", 0)));
+        ApiResponse response = api.post(TOPICS + "/" + topic + "/records:batch", body(entry, at("partition", 0)));
 
-        assertThat(answer.json().at("/failures/0/kafka_error").asText()).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
+        assertThat(response.json().at("/failures/0/kafka_error").asText()).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
     }
 
     @ParameterizedTest
@@ -212,10 +212,10 @@ abstract class ConditionalWriteRoutesTest {
                         + " | {'scope':'key','end_offset':0} | the key has a schema"
             })
     void requestThatCannotBeRightGets400(String entries, String condition, String reason) {
-        HttpAnswer answer = api.post(ORDERS + "/records:batch", body(entries, condition));
+        ApiResponse response = api.post(ORDERS + "/records:batch", body(entries, condition));
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(reason);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(reason);
         assertThat(env.head(0).offsets().high() + env.head(1).offsets().high()).isZero();
     }
 
@@ -234,7 +234,7 @@ abstract class ConditionalWriteRoutesTest {
         return ("{'entries':[" + entries + "],'condition':" + condition + "}").replace('\'', '"');
     }
 
-    private HttpAnswer write(String idempotencyKey, String entries, String condition) {
+    private ApiResponse write(String idempotencyKey, String entries, String condition) {
         return api.send(
                 "POST",
                 ORDERS + "/records:batch",
@@ -242,9 +242,9 @@ abstract class ConditionalWriteRoutesTest {
                 body(entries, condition));
     }
 
-    private static String summary(HttpAnswer answer) {
-        JsonNode json = answer.json();
-        return answer.status() + " " + json.path("error_code") + " " + json.path("partition_id") + " "
+    private static String summary(ApiResponse response) {
+        JsonNode json = response.json();
+        return response.status() + " " + json.path("error_code") + " " + json.path("partition_id") + " "
                 + json.path("offset");
     }
 }

@@ -7,7 +7,7 @@ import static io.tidemark.api.suite.QueueClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.layout.ErasureRecord;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
@@ -47,7 +47,7 @@ abstract class ErasureRoutesTest {
         }
     }
 
-    private HttpAnswer post(String route, String json) {
+    private ApiResponse post(String route, String json) {
         return api.post(ORDERS + route, json.replace('\'', '"'));
     }
 
@@ -62,11 +62,11 @@ abstract class ErasureRoutesTest {
 
     @Test
     void partitionShowsItsErasureUntilTheTombstoneIsGone() {
-        long orderedMs = env.clock().millis();
+        long requestedMs = env.clock().millis();
 
         assertThat(eraseAnn()).hasToString("{\"partition_id\":0,\"offset\":3}");
 
-        String counts = "{\"erasing\":1,\"tombstones\":0,\"failed\":0,\"oldest_timestamp\":" + orderedMs;
+        String counts = "{\"erasing\":1,\"tombstones\":0,\"failed\":0,\"oldest_timestamp\":" + requestedMs;
         assertThat(api.get(ORDERS + "/partitions").json().findValues("erasures"))
                 .singleElement()
                 .hasToString(counts + "}");
@@ -80,7 +80,7 @@ abstract class ErasureRoutesTest {
     }
 
     @Test
-    void listOfPartitionsWithoutAnOrderReadsOnlyTheirHeads() {
+    void listOfPartitionsWithoutAnErasureReadsOnlyTheirHeads() {
         int before = calls.count();
 
         ok(api.get(ORDERS + "/partitions"));
@@ -148,7 +148,7 @@ abstract class ErasureRoutesTest {
     }
 
     @Test
-    void copiesNameTheTopicsThatCanHaveLetters() {
+    void copiesNameTheTopicsThatCanHaveDeadLetters() {
         Stream.of("orders.mail.dead", "orders2.mail.dead", "orders.eu.mail.dead", "orders.dead")
                 .forEach(name -> env.create(name, 1, Map.of()));
 
@@ -162,7 +162,7 @@ abstract class ErasureRoutesTest {
         eraseAnn();
         maintainAfter(Duration.ZERO);
 
-        HttpAnswer stale = post(
+        ApiResponse stale = post(
                 "/records:batch",
                 "{'entries':[{'id':'a','partition_id':0," + ANN + "}],'condition':{'scope':'key','end_offset':3}}");
 

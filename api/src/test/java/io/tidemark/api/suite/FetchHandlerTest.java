@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.BatchWriter;
@@ -122,7 +122,7 @@ abstract class FetchHandlerTest {
         assertThat(end.path("data")).isEmpty();
         assertThat(end.path("next_offset").longValue()).isEqualTo(2);
 
-        HttpAnswer beyond = api.get(RECORDS + "?offset=3");
+        ApiResponse beyond = api.get(RECORDS + "?offset=3");
         assertThat(beyond.status()).isEqualTo(416);
         assertThat(beyond.json().path("kafka_error").textValue()).isEqualTo("OFFSET_OUT_OF_RANGE");
         assertThat(beyond.json().path("high_watermark").longValue()).isEqualTo(2);
@@ -155,7 +155,7 @@ abstract class FetchHandlerTest {
         api.sendBinary("POST", RECORDS, octets, batch.toByteArray());
         api.sendBinary("POST", RECORDS, octets, batch.toByteArray());
 
-        HttpAnswer fetched = api.send("GET", RECORDS + "?offset=1", OCTETS, "");
+        ApiResponse fetched = api.send("GET", RECORDS + "?offset=1", OCTETS, "");
 
         assertThat(fetched.type()).isEqualTo("application/octet-stream");
         assertThat(fetched.headers())
@@ -203,7 +203,7 @@ abstract class FetchHandlerTest {
                 false);
         api.sendBinary("POST", RECORDS, Map.of("content-type", "application/octet-stream"), batch.toByteArray());
 
-        HttpAnswer rejected = api.get(RECORDS + "?offset=0");
+        ApiResponse rejected = api.get(RECORDS + "?offset=0");
         assertThat(rejected.status()).isEqualTo(413);
         assertThat(rejected.json().path("message").textValue())
                 .contains("offset 0", "6000000 bytes", "Read it with Accept: application/octet-stream");
@@ -234,7 +234,7 @@ abstract class FetchHandlerTest {
         String value = "x".repeat(2_400_000);
         produce(("{\"value\":{\"type\":\"STRING\",\"data\":\"" + value + "\"}}").repeat(2));
 
-        HttpAnswer rejected = api.send("GET", RECORDS + "?offset=0", OCTETS, "");
+        ApiResponse rejected = api.send("GET", RECORDS + "?offset=0", OCTETS, "");
         assertThat(rejected.status()).isEqualTo(413);
         assertThat(rejected.json().path("message").textValue()).contains("Accept: application/json");
         assertThat(api.get(RECORDS + "?offset=0&value_format=string").json().path("data"))
@@ -256,7 +256,7 @@ abstract class FetchHandlerTest {
                 "offset=0&isolation_level=x    | must be one of read_committed, read_uncommitted",
             })
     void fetchWithInvalidQueryReturnsAnErrorWithTheReason(String query, String message) {
-        HttpAnswer rejected = api.get(RECORDS + "?" + query);
+        ApiResponse rejected = api.get(RECORDS + "?" + query);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
     }
@@ -274,7 +274,7 @@ abstract class FetchHandlerTest {
     }
 
     private void produce(String records) {
-        HttpAnswer produced = api.post(TOPICS + "/orders/records", records);
+        ApiResponse produced = api.post(TOPICS + "/orders/records", records);
         assertThat(produced.values())
                 .isNotEmpty()
                 .allMatch(report -> report.path("error_code").intValue() == 200);

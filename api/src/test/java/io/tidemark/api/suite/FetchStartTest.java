@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.TestProcess;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TimedLog;
@@ -39,7 +39,7 @@ abstract class FetchStartTest {
     @BeforeEach
     void produceFourRecords() throws IOException {
         api.post(TOPICS, "{\"topic_name\":\"orders\"}");
-        HttpAnswer produced = produceZipped("""
+        ApiResponse produced = produceZipped("""
             {"timestamp":1000} {"timestamp":2000} {"timestamp":3000} {"timestamp":4000}\
             """);
         assertThat(produced.values()).hasSize(4);
@@ -75,14 +75,14 @@ abstract class FetchStartTest {
         TestProcess tidemark = log.process(calls, reallySleeps);
         String poll = TOPICS + "/timed/partitions/0/records?from=5000&max_wait_ms=";
         try (InMemoryApiClient timed = new InMemoryApiClient(tidemark, log.clock())) {
-            CompletableFuture<HttpAnswer> waiting =
+            CompletableFuture<ApiResponse> waiting =
                     CompletableFuture.supplyAsync(() -> timed.get(poll + 20_000), task -> new Thread(task).start());
             ItemKey head = PartitionHead.key(log.topic().partition(0));
             ConditionWaiter.until(calls::calls, made -> made.stream().anyMatch(call -> call.isFor(head)));
 
             assertThat(timed.get(poll + 200).json().path("data")).isEmpty();
             assertThat(waiting).isNotDone();
-            HttpAnswer appended = timed.post(TOPICS + "/timed/records", "{\"timestamp\":5000}");
+            ApiResponse appended = timed.post(TOPICS + "/timed/records", "{\"timestamp\":5000}");
 
             assertThat(appended.text()).contains("\"offset\":2");
             assertThat(waiting.join().json().path("data").findValuesAsText("offset"))
@@ -111,13 +111,13 @@ abstract class FetchStartTest {
 
     @Test
     void uncompressedBodyWithContentEncodingGzipReturns400() {
-        HttpAnswer rejected =
+        ApiResponse rejected =
                 api.sendBinary("POST", TOPICS + "/orders/records", GZIP, "{}".getBytes(StandardCharsets.UTF_8));
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains("not valid gzip");
     }
 
-    private HttpAnswer produceZipped(String records) throws IOException {
+    private ApiResponse produceZipped(String records) throws IOException {
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
             out.write(records.getBytes(StandardCharsets.UTF_8));

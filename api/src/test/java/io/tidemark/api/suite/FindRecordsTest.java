@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -186,10 +186,10 @@ abstract class FindRecordsTest {
 
     @Test
     void longPollKeepsTheUncomparedRecordsOfItsFirstTry() {
-        HttpAnswer answer =
+        ApiResponse response =
                 read("{'follow':true,'max_wait_ms':300,'filters':[{'value':{'city':[{'compare':['>',1]}]}}]}");
 
-        assertThat(answer.json().at("/uncompared/count").asInt())
+        assertThat(response.json().at("/uncompared/count").asInt())
                 .as("three cities, and a text that names one")
                 .isEqualTo(4);
     }
@@ -287,9 +287,9 @@ abstract class FindRecordsTest {
         appendToWide(record(1, "a", 7_000_000), record(2, "b", 7_000_000), record(3, "a", 1));
 
         for (String order : List.of("time", "newest")) {
-            HttpAnswer answer = api.get(TOPICS + "/wide/records?key=b&order=" + order);
-            assertThat(timestamps(answer)).isEqualTo("2");
-            assertThat(answer.json().at("/data/0/too_large").booleanValue()).isTrue();
+            ApiResponse response = api.get(TOPICS + "/wide/records?key=b&order=" + order);
+            assertThat(timestamps(response)).isEqualTo("2");
+            assertThat(response.json().at("/data/0/too_large").booleanValue()).isTrue();
         }
         assertThat(bounds("key=a")).containsExactly(2L, 2L);
         assertThat(bounds("key=a&search=x")).as("the large one is not searched").containsExactly(1L, 2L);
@@ -300,10 +300,10 @@ abstract class FindRecordsTest {
         appendToWide(record(1, "a", 4_000_000), record(2, "a", 1));
         String filters = "filters=" + URLEncoder.encode(json("[{'value':[{'wildcard':'*y*'}]}]"), UTF_8);
 
-        HttpAnswer answer = api.get(TOPICS + "/wide/records?" + filters);
+        ApiResponse response = api.get(TOPICS + "/wide/records?" + filters);
 
-        assertThat(timestamps(answer)).isEqualTo("1");
-        assertThat(answer.json().at("/data/0/too_large").booleanValue()).isTrue();
+        assertThat(timestamps(response)).isEqualTo("1");
+        assertThat(response.json().at("/data/0/too_large").booleanValue()).isTrue();
         assertThat(bounds(filters)).containsExactly(0L, 1L);
     }
 
@@ -355,10 +355,10 @@ abstract class FindRecordsTest {
         {'max_wait_ms':20001,'follow':true}     | from 0 to 20000
         """)
     void badSearchIsRefusedWithAHint(String body, String hint) {
-        HttpAnswer answer = read(body);
+        ApiResponse response = read(body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").textValue()).contains(hint);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").textValue()).contains(hint);
     }
 
     private void assertSelects(String query, String timestamps) {
@@ -391,15 +391,15 @@ abstract class FindRecordsTest {
                 timestamp, Optional.of(Bytes.utf8(key)), Optional.of(Bytes.utf8("x".repeat(valueBytes))), List.of());
     }
 
-    private HttpAnswer read(String body) {
+    private ApiResponse read(String body) {
         return api.post(TOPIC + "/records:read", json(body));
     }
 
     private void produce(int partition, long timestamp, String key, String value) {
         String record = "{'partition_id':%d,'timestamp':%d,'key':%s,'value':%s}";
-        HttpAnswer answer = api.post(TOPIC + "/records", json(record.formatted(partition, timestamp, key, value)));
-        assertThat(answer.json().path("error_code").intValue())
-                .as(answer.text())
+        ApiResponse response = api.post(TOPIC + "/records", json(record.formatted(partition, timestamp, key, value)));
+        assertThat(response.json().path("error_code").intValue())
+                .as(response.text())
                 .isEqualTo(200);
     }
 
@@ -411,9 +411,9 @@ abstract class FindRecordsTest {
         return text.replace('\'', '"');
     }
 
-    private static String timestamps(HttpAnswer answer) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json()
+    private static String timestamps(ApiResponse response) {
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json()
                 .path("data")
                 .valueStream()
                 .map(record -> record.path("timestamp").asText())

@@ -130,14 +130,14 @@ abstract class FirstPageTest {
 
     @Test
     void binaryPageHasTheEndsOfTheSelectedPartitions() {
-        InMemoryApiClient.HttpAnswer answer = api.send(
+        InMemoryApiClient.ApiResponse response = api.send(
                 "POST",
                 RECORDS + ":read",
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"partition\":[1,2]}");
 
         String progress =
-                BinaryRangePages.decode(answer.body()).orElseThrow().progress().utf8();
+                BinaryRangePages.decode(response.body()).orElseThrow().progress().utf8();
         assertThat(ends(StrictJsonMapper.read(progress))).containsExactly("1:1", "2:0");
     }
 
@@ -335,17 +335,17 @@ abstract class FirstPageTest {
         // An uncompared value and its field have 60 characters each, which may need escapes.
         int missingBytes = 2 * 1_000 * 15 * 4 / 3 + 1_000;
 
-        InMemoryApiClient.HttpAnswer answer = api.get(TOPICS + "/wide/records?follow=true");
+        InMemoryApiClient.ApiResponse response = api.get(TOPICS + "/wide/records?follow=true");
 
-        assertThat(ends(answer.json())).hasSize(1_000).endsWith("999:" + end);
-        assertThat(GatewayResponse.sizeOf(answer.body()) + missingBytes).isLessThan(RangePageJson.MAX_PROGRESS_BYTES);
+        assertThat(ends(response.json())).hasSize(1_000).endsWith("999:" + end);
+        assertThat(GatewayResponse.sizeOf(response.body()) + missingBytes).isLessThan(RangePageJson.MAX_PROGRESS_BYTES);
         // The tokens of a read backwards are no longer, but for the ten bytes of their first time.
         assertThat(api.get(TOPICS + "/wide/records?order=newest")
                         .json()
                         .required("page_token")
                         .asText())
                 .hasSizeLessThanOrEqualTo(
-                        answer.json().path("page_token").asText().length() + 14);
+                        response.json().path("page_token").asText().length() + 14);
     }
 
     private static List<String> ends(JsonNode page) {

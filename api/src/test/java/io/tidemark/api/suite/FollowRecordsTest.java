@@ -113,13 +113,13 @@ abstract class FollowRecordsTest {
 
     @Test
     void binaryAnswerAdvisesAPauseToo() {
-        InMemoryApiClient.HttpAnswer answer = api.send(
+        InMemoryApiClient.ApiResponse response = api.send(
                 "POST",
                 TOPICS + "/orders/records:read",
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"follow\":true,\"page_token\":\"latest\",\"max_wait_ms\":1}");
 
-        assertThat(BinaryRangePages.decode(answer.body())
+        assertThat(BinaryRangePages.decode(response.body())
                         .orElseThrow()
                         .progress()
                         .utf8())

@@ -2,7 +2,7 @@ package io.tidemark.api.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -25,9 +25,9 @@ abstract class GroupConfigRoutesTest {
 
     @Test
     void configsAreSetAndReset() {
-        HttpAnswer answer =
+        ApiResponse response =
                 alter("{'data':[" + LIMIT_3 + ",{'name':'errors.deadletterqueue.topic.name','value':'dlq.a'}]}");
-        assertThat(answer.status()).isEqualTo(204);
+        assertThat(response.status()).isEqualTo(204);
         assertThat(ownConfigs())
                 .isEqualTo(Map.of("share.delivery.count.limit", "3", "errors.deadletterqueue.topic.name", "dlq.a"));
 
@@ -38,10 +38,10 @@ abstract class GroupConfigRoutesTest {
 
     @Test
     void oneInvalidValueChangesNothing() {
-        HttpAnswer answer = alter("{'data':[" + LIMIT_3 + ",{'name':'streams.num.standby.replicas','value':'3'}]}");
+        ApiResponse response = alter("{'data':[" + LIMIT_3 + ",{'name':'streams.num.standby.replicas','value':'3'}]}");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains("streams.num.standby.replicas", "from 0 to 2");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains("streams.num.standby.replicas", "from 0 to 2");
         assertThat(ownConfigs()).isEmpty();
     }
 
@@ -57,13 +57,13 @@ abstract class GroupConfigRoutesTest {
 
     @Test
     void longGroupIdIsRefused() {
-        HttpAnswer answer = api.get(GROUPS + "g".repeat(256) + "/configs");
+        ApiResponse response = api.get(GROUPS + "g".repeat(256) + "/configs");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains("255 bytes");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains("255 bytes");
     }
 
-    private HttpAnswer alter(String body) {
+    private ApiResponse alter(String body) {
         return api.post(CONFIGS + ":alter", body.replace('\'', '"'));
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.api.suite;
 import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -20,16 +20,16 @@ abstract class HttpApiTest {
     @ParameterizedTest
     @CsvSource({"/v3", "/v3/clusters/test/topics/t/nothing", "/v2/topics", "/v3/clusters/"})
     void unknownPathReturns404(String path) {
-        HttpAnswer answer = api.get(path);
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.json().path("error_code").intValue()).isEqualTo(40404);
+        ApiResponse response = api.get(path);
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.json().path("error_code").intValue()).isEqualTo(40404);
     }
 
     @Test
     void responseToUnsupportedHttpMethodListsTheAllowedMethods() {
-        HttpAnswer answer = api.send("PATCH", TOPICS + "/t/partitions/0/records", Map.of(), "");
-        assertThat(answer.status()).isEqualTo(405);
-        assertThat(answer.headers()).containsEntry("allow", "GET, POST");
+        ApiResponse response = api.send("PATCH", TOPICS + "/t/partitions/0/records", Map.of(), "");
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.headers()).containsEntry("allow", "GET, POST");
     }
 
     @ParameterizedTest
@@ -57,31 +57,31 @@ abstract class HttpApiTest {
         "'',415",
     })
     void createTopicAcceptsOnlyJsonAsContentType(String type, int status) {
-        HttpAnswer answer = api.send("POST", TOPICS, Map.of("Content-Type", type), "{\"topic_name\":\"t\"}");
-        assertThat(answer.status()).isEqualTo(status);
+        ApiResponse response = api.send("POST", TOPICS, Map.of("Content-Type", type), "{\"topic_name\":\"t\"}");
+        assertThat(response.status()).isEqualTo(status);
     }
 
     @Test
     void bodyWithUnknownEncodingIsRejected() {
         Map<String, String> headers = Map.of("content-type", "application/json", "content-encoding", "br");
-        HttpAnswer answer = api.send("POST", TOPICS, headers, "x");
-        assertThat(answer.status()).isEqualTo(415);
-        assertThat(answer.json().path("message").textValue()).contains("\"br\": send gzip, or no encoding");
+        ApiResponse response = api.send("POST", TOPICS, headers, "x");
+        assertThat(response.status()).isEqualTo(415);
+        assertThat(response.json().path("message").textValue()).contains("\"br\": send gzip, or no encoding");
     }
 
     @Test
     void unsupportedAcceptHeaderIsRejected() {
-        HttpAnswer answer = api.send("GET", FETCH, Map.of("accept", "text/html"), "");
-        assertThat(answer.status()).isEqualTo(406);
-        assertThat(answer.json().path("message").textValue())
+        ApiResponse response = api.send("GET", FETCH, Map.of("accept", "text/html"), "");
+        assertThat(response.status()).isEqualTo(406);
+        assertThat(response.json().path("message").textValue())
                 .isEqualTo("The response is only available as application/json or application/octet-stream.");
     }
 
     @Test
     void errorIsJsonEvenIfClientAcceptsOnlyBinaryResponses() {
-        HttpAnswer answer = api.send("GET", FETCH, Map.of("accept", "application/octet-stream"), "");
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.type()).isEqualTo("application/json");
+        ApiResponse response = api.send("GET", FETCH, Map.of("accept", "application/octet-stream"), "");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.type()).isEqualTo("application/json");
     }
 
     @Test

@@ -8,7 +8,7 @@ import static io.tidemark.simulation.TimedLog.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.simulation.MeteredReader;
 import io.tidemark.simulation.MeteredReader.Cost;
 import io.tidemark.simulation.TimedLog;
@@ -117,9 +117,9 @@ abstract class HttpReadCostTest {
                 .isEqualTo(LongStream.range(first, first + count).boxed().toList());
     }
 
-    private static List<Long> offsets(HttpAnswer answer) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json().optional("data").orElse(answer.json()).findValuesAsText("offset").stream()
+    private static List<Long> offsets(ApiResponse response) {
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json().optional("data").orElse(response.json()).findValuesAsText("offset").stream()
                 .map(Long::valueOf)
                 .toList();
     }

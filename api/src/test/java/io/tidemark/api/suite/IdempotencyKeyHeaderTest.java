@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -128,7 +128,7 @@ abstract class IdempotencyKeyHeaderTest {
         String first = "{}" + record.formatted("tea");
         send("/records", "order 9", first);
 
-        HttpAnswer other = send("/records", "order 9", "{}" + record.formatted("milk"));
+        ApiResponse other = send("/records", "order 9", "{}" + record.formatted("milk"));
 
         assertThat(other.status()).isEqualTo(422);
         assertThat(other.values())
@@ -141,7 +141,7 @@ abstract class IdempotencyKeyHeaderTest {
     void requestWithAKeyThatIsTooLargeForOnePartitionStoresNothingInTheOther() {
         api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"100\"}]}");
 
-        HttpAnswer refused = send("/records", "job", "{\"partition_id\":0}" + "{\"partition_id\":1}".repeat(20));
+        ApiResponse refused = send("/records", "job", "{\"partition_id\":0}" + "{\"partition_id\":1}".repeat(20));
 
         assertThat(refused.status()).isEqualTo(413);
         assertThat(refused.values())
@@ -158,7 +158,7 @@ abstract class IdempotencyKeyHeaderTest {
                 "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"" + maxBytes + "\"}]}");
         String before = "{\"partition_id\":0}" + "{\"partition_id\":1}".repeat(9);
 
-        HttpAnswer refused =
+        ApiResponse refused =
                 send("/records", "job", before + "{\"partition_id\":1,\"timestamp\":\"2036-01-01T00:00Z\"}");
 
         assertThat(refused.status()).isEqualTo(422);
@@ -179,7 +179,7 @@ abstract class IdempotencyKeyHeaderTest {
                 "job",
                 "{\"entries\":[{\"id\":\"a\",\"partition_id\":0},{\"id\":\"b\",\"partition_id\":7}]}");
 
-        HttpAnswer again =
+        ApiResponse again =
                 send("/records", "job", "{\"partition_id\":0}{\"partition_id\":1,\"timestamp\":\"2036-01-01T00:00Z\"}");
 
         assertThat(again.status()).isEqualTo(422);
@@ -224,13 +224,13 @@ abstract class IdempotencyKeyHeaderTest {
         assertRejected(send("/records", "k".repeat(256), "{}"), "1 to 255 characters");
     }
 
-    private void assertRejected(HttpAnswer answer, String message) {
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").textValue()).contains(message);
+    private void assertRejected(ApiResponse response, String message) {
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").textValue()).contains(message);
         assertThat(recordCount()).isZero();
     }
 
-    private HttpAnswer send(String path, String key, String body) {
+    private ApiResponse send(String path, String key, String body) {
         Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", key);
         return api.send("POST", ORDERS + path, headers, body);
     }

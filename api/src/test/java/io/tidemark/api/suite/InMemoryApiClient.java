@@ -42,7 +42,7 @@ public final class InMemoryApiClient implements AutoCloseable {
     private final ApiHost host = ServiceLoader.load(ApiHost.class).findFirst().orElseThrow();
 
     /** The HTTP answer that a client would receive. */
-    public record HttpAnswer(int status, Map<String, String> headers, Bytes body) {
+    public record ApiResponse(int status, Map<String, String> headers, Bytes body) {
 
         public JsonNode json() {
             return StrictJsonMapper.read(text());
@@ -97,11 +97,11 @@ public final class InMemoryApiClient implements AutoCloseable {
         return tidemark;
     }
 
-    public HttpAnswer get(String target) {
+    public ApiResponse get(String target) {
         return send("GET", target, Map.of(), "");
     }
 
-    public HttpAnswer post(String target, String json) {
+    public ApiResponse post(String target, String json) {
         return send("POST", target, Map.of("content-type", "application/json"), json);
     }
 
@@ -110,17 +110,17 @@ public final class InMemoryApiClient implements AutoCloseable {
      *
      * @param target the path and query of the URL
      */
-    public HttpAnswer send(String method, String target, Map<String, String> headers, String body) {
+    public ApiResponse send(String method, String target, Map<String, String> headers, String body) {
         return checked(method, target, headers, body, host.send(method, target, headers, body));
     }
 
     /** Posts a body in a form that the API accepts, but that its schemas do not have. Checks only the answer. */
-    public HttpAnswer postAsTyped(String target, String contentType, String body) {
+    public ApiResponse postAsTyped(String target, String contentType, String body) {
         Map<String, String> headers = Map.of("content-type", contentType);
         return checked("POST", target, headers, "", host.send("POST", target, headers, body));
     }
 
-    public HttpAnswer sendBinary(String method, String target, Map<String, String> headers, byte[] body) {
+    public ApiResponse sendBinary(String method, String target, Map<String, String> headers, byte[] body) {
         return checked(
                 method,
                 target,
@@ -129,34 +129,34 @@ public final class InMemoryApiClient implements AutoCloseable {
                 host.send(method, target, headers, body));
     }
 
-    private static HttpAnswer checked(
-            String method, String target, Map<String, String> headers, String body, HttpAnswer answer) {
+    private static ApiResponse checked(
+            String method, String target, Map<String, String> headers, String body, ApiResponse response) {
         Optional<Route> route =
                 RouteMatch.of(RouteTable.ON_LAMBDA, method, target.split("\\?", 2)[0]) instanceof RouteMatch.Found found
                         ? Optional.of(found.route())
                         : Optional.empty();
         if (route.isEmpty()) {
-            assertThat(DESCRIPTION.problemErrors(answer.json())).isEmpty();
-            return answer;
+            assertThat(DESCRIPTION.problemErrors(response.json())).isEmpty();
+            return response;
         }
         // The description names the registry's own type once, for all its routes.
-        String type = answer.type().replace(MediaType.REGISTRY_JSON.value(), MediaType.JSON.value());
+        String type = response.type().replace(MediaType.REGISTRY_JSON.value(), MediaType.JSON.value());
         boolean isJson = type.equals("application/json");
         assertThat(DESCRIPTION.answerErrors(
-                        route.get().operationId(), answer.status(), type, isJson ? answer.values() : List.of()))
-                .as("%s %s: %s", method, target, answer)
+                        route.get().operationId(), response.status(), type, isJson ? response.values() : List.of()))
+                .as("%s %s: %s", method, target, response)
                 .isEmpty();
         boolean hasJsonBody = route.get().consumes().contains(MediaType.JSON)
                 && !headers.containsKey("content-encoding")
                 && !type.equals(MediaType.PROTOBUF.value());
-        if (answer.status() < 300 && hasJsonBody) {
+        if (response.status() < 300 && hasJsonBody) {
             for (JsonNode value : StrictJsonMapper.readSeveral(body, Integer.MAX_VALUE)) {
                 assertThat(DESCRIPTION.requestErrors(route.get().operationId(), value))
                         .as("%s", value)
                         .isEmpty();
             }
         }
-        return answer;
+        return response;
     }
 
     private static void pause(Duration duration) {}

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +32,11 @@ abstract class JsonLinesTest {
     void eachLineThatIsNotBlankBecomesOneRecordWithTheKeyOfTheRequest() {
         String body = "\uFEFF{\"n\": 1.50}\r\n\r\n \t\n[1,2]\nError: no JSON\n  at line 7";
 
-        HttpAnswer answer = api.send(
+        ApiResponse response = api.send(
                 "POST", VALUES + "?key=web-1", Map.of("content-type", "Application/X-NDJSON; charset=utf-8"), body);
 
-        assertThat(answer.json().path("record_count").asInt()).isEqualTo(4);
-        assertThat(answer.json().path("last_offset").asInt()).isEqualTo(3);
+        assertThat(response.json().path("record_count").asInt()).isEqualTo(4);
+        assertThat(response.json().path("last_offset").asInt()).isEqualTo(3);
         assertThat(logs.values()).containsExactly("{\"n\": 1.50}", "[1,2]", "Error: no JSON", "  at line 7");
         assertThat(logs.records())
                 .extracting(record -> record.at("/key/data").asText())
@@ -63,9 +63,9 @@ abstract class JsonLinesTest {
     void batchThatIsStoredAsOneValueGetsAWarningWithATimeField(String batch) {
         Map<String, String> json = Map.of("content-type", "application/json");
 
-        HttpAnswer answer = api.send("POST", VALUES + "?time_field=t", json, batch);
+        ApiResponse response = api.send("POST", VALUES + "?time_field=t", json, batch);
 
-        assertThat(answer.json().path("warning").asText()).contains("stored as one record", TYPE);
+        assertThat(response.json().path("warning").asText()).contains("stored as one record", TYPE);
         assertThat(api.send("POST", VALUES, json, batch).json().has("warning")).isFalse();
         assertThat(logs.values()).containsExactly(batch, batch);
     }
@@ -117,9 +117,9 @@ abstract class JsonLinesTest {
                 "{\"time\"",
                 "plain text");
 
-        HttpAnswer answer = send("?time_field=time", String.join("\n", lines));
+        ApiResponse response = send("?time_field=time", String.join("\n", lines));
 
-        assertThat(answer.json().path("warning").asText()).startsWith("In 16 of 16 records");
+        assertThat(response.json().path("warning").asText()).startsWith("In 16 of 16 records");
         assertThat(logs.values()).isEqualTo(lines);
         assertThat(logs.times()).containsOnly(NOW);
     }
@@ -169,7 +169,7 @@ abstract class JsonLinesTest {
     void lineThatIsTooLargeRefusesTheRequestAndIsNamed() {
         logs.configure("max.message.bytes", 200);
 
-        HttpAnswer refused = send("", "{}\n\n".repeat(100) + "x".repeat(200) + "\n{}");
+        ApiResponse refused = send("", "{}\n\n".repeat(100) + "x".repeat(200) + "\n{}");
 
         assertThat(refused.status()).isEqualTo(413);
         assertThat(refused.json().path("message").asText())
@@ -198,7 +198,7 @@ abstract class JsonLinesTest {
     void requestWithAnIdempotencyKeyMustFitIntoOneBatch() {
         logs.configure("max.message.bytes", 200);
 
-        HttpAnswer refused = api.send("POST", VALUES, WITH_KEY, "{}\n".repeat(100));
+        ApiResponse refused = api.send("POST", VALUES, WITH_KEY, "{}\n".repeat(100));
 
         assertThat(refused.status()).isEqualTo(413);
         assertThat(refused.json().path("error_name").asText()).isEqualTo("TOO_MANY_RECORDS");
@@ -213,7 +213,7 @@ abstract class JsonLinesTest {
         assertThat(logs.values()).containsExactly("[{},\n{}]");
     }
 
-    private HttpAnswer send(String query, String body) {
+    private ApiResponse send(String query, String body) {
         return api.send("POST", VALUES + query, Map.of("content-type", TYPE), body);
     }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -294,12 +294,12 @@ abstract class LogSearchTest {
     void decimalMarkThatWouldDecideIsRefusedByName() {
         append(List.of("amount=1,200"));
 
-        for (HttpAnswer answer : List.of(
+        for (ApiResponse response : List.of(
                 read("'where':'amount>100'"),
                 read("'stats':{'results':[{'sum':'amount'}]}"),
                 api.get(TOPIC + "/histogram?where=amount%3E100"))) {
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.text())
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text())
                     .contains(json("'error_name':'DECIMAL_MARK_NEEDED','field':'amount','value':'1,200'"));
         }
         assertSelects("'where':'amount>100','decimal_mark':'point'", "0", 0);
@@ -315,10 +315,10 @@ abstract class LogSearchTest {
         'exclude':['a','']        ~ none may be empty
         """)
     void wrongParameterIsRefusedWithAdvice(String fields, String advice) {
-        HttpAnswer answer = read(fields);
+        ApiResponse response = read(fields);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(advice);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(advice);
     }
 
     @ParameterizedTest
@@ -466,12 +466,12 @@ abstract class LogSearchTest {
     }
 
     private JsonNode page(String fields) {
-        HttpAnswer answer = read(fields);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json();
+        ApiResponse response = read(fields);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json();
     }
 
-    private HttpAnswer read(String fields) {
+    private ApiResponse read(String fields) {
         return api.post(TOPIC + "/records:read", json("{" + fields + "}"));
     }
 

@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,14 +75,14 @@ abstract class OffsetLookupHandlerTest {
                 "latest&leader_epoch=1         | \"leader_epoch\" is unknown here: allowed are offset_type, timestamp",
             })
     void lookupWithInvalidQueryReturnsAnErrorWithTheReason(String type, String message) {
-        HttpAnswer rejected = api.get(OFFSET + type);
+        ApiResponse rejected = api.get(OFFSET + type);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
     }
 
     @Test
     void lookupWithoutTheOffsetTypeParameterIsRejected() {
-        HttpAnswer rejected = api.get(TOPICS + "/orders/partitions/1/offset");
+        ApiResponse rejected = api.get(TOPICS + "/orders/partitions/1/offset");
         assertThat(rejected.json().path("message").textValue())
                 .isEqualTo("The query parameter offset_type is missing: specify one of earliest, earliest_and_latest,"
                         + " earliest_local, earliest_pending_upload, latest, latest_tiered, max_timestamp, timestamp.");
@@ -91,7 +91,7 @@ abstract class OffsetLookupHandlerTest {
     @ParameterizedTest
     @ValueSource(strings = {"1779235200", "\"1779235200\""})
     void produceWithTimestampInSecondsReturns400(String seconds) {
-        HttpAnswer rejected = api.post(TOPICS + "/orders/records", "{\"timestamp\":" + seconds + "}");
+        ApiResponse rejected = api.post(TOPICS + "/orders/records", "{\"timestamp\":" + seconds + "}");
 
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue())
@@ -100,14 +100,14 @@ abstract class OffsetLookupHandlerTest {
 
     @Test
     void lookupInAnUnknownPartitionReturns404() {
-        HttpAnswer rejected = api.get(TOPICS + "/orders/partitions/2/offset?offset_type=latest");
+        ApiResponse rejected = api.get(TOPICS + "/orders/partitions/2/offset?offset_type=latest");
         assertThat(rejected.status()).isEqualTo(404);
         assertThat(rejected.json().path("kafka_error_code").intValue()).isEqualTo(3);
     }
 
     @Test
     void listOffsetsReturnsOneResultForEachPartitionInRequestOrder() {
-        HttpAnswer answer = api.post("/v3/clusters/test/offsets:list", """
+        ApiResponse response = api.post("/v3/clusters/test/offsets:list", """
             {"isolation_level":"read_committed","include_timestamps":true,"partitions":[
              {"topic_name":"orders","partition_id":1,"timestamp":-1},
              {"topic_name":"a/b","partition_id":0,"timestamp":-1},
@@ -116,7 +116,7 @@ abstract class OffsetLookupHandlerTest {
              {"topic_name":"none","partition_id":0,"timestamp":1000}]}\
             """);
 
-        assertThat(answer.json().path("data"))
+        assertThat(response.json().path("data"))
                 .extracting(each -> each.path("topic_name").textValue() + each.path("partition_id") + " "
                         + each.path("offset") + " " + each.path("timestamp") + " "
                         + each.path("kafka_error").textValue())
@@ -184,7 +184,7 @@ abstract class OffsetLookupHandlerTest {
                 "{\"partitions\":[],\"include_timestamps\":1} | include_timestamps is neither true nor false",
             })
     void listOffsetsWithInvalidBodyIsRejected(String body, String message) {
-        HttpAnswer rejected = api.post("/v3/clusters/test/offsets:list", body);
+        ApiResponse rejected = api.post("/v3/clusters/test/offsets:list", body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
     }

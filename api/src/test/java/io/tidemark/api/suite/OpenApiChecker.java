@@ -91,19 +91,19 @@ public final class OpenApiChecker {
     private JsonNode withWordsAsDescribed(JsonNode schema, JsonNode body) {
         JsonNode copy = body.deepCopy();
         for (Error error : schemas.computeIfAbsent(schema, this::compile).validate(body)) {
-            NodePath place = error.getInstanceLocation();
-            if (error.getKeyword().equals("enum") && place.getNameCount() > 0) {
+            NodePath path = error.getInstanceLocation();
+            if (error.getKeyword().equals("enum") && path.getNameCount() > 0) {
                 JsonNode parent = copy;
-                for (int i = 0; i < place.getNameCount() - 1; i++) {
-                    parent = place.getElement(i) instanceof Integer index
+                for (int i = 0; i < path.getNameCount() - 1; i++) {
+                    parent = path.getElement(i) instanceof Integer index
                             ? parent.path(index)
-                            : parent.path(place.getName(i));
+                            : parent.path(path.getName(i));
                 }
                 for (JsonNode word : error.getSchemaNode()) {
                     if (parent instanceof ObjectNode object
                             && word.asText()
                                     .equalsIgnoreCase(error.getInstanceNode().textValue())) {
-                        object.set(place.getName(place.getNameCount() - 1), word);
+                        object.set(path.getName(path.getNameCount() - 1), word);
                     }
                 }
             }

@@ -13,7 +13,7 @@ import com.google.protobuf.UnknownFieldSet.Field;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.Arrays;
@@ -66,10 +66,10 @@ abstract class OtlpLogsTest {
     @ParameterizedTest
     @CsvSource({"/v1/logs", LogTopic.PATH + "/otlp", LogTopic.PATH + "/v1/logs"})
     void wrongPathOfAnExporterGetsTheRightOne(String path) {
-        HttpAnswer answer = api.send("POST", path, Map.of("content-type", "application/json"), "{}");
+        ApiResponse response = api.send("POST", path, Map.of("content-type", "application/json"), "{}");
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.json().path("message").asText()).contains("/topics/TOPIC/otlp/v1/logs");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.json().path("message").asText()).contains("/topics/TOPIC/otlp/v1/logs");
     }
 
     @Test
@@ -82,23 +82,23 @@ abstract class OtlpLogsTest {
 
     @Test
     void logInJsonBecomesOneRecordWithItsOwnTime() {
-        HttpAnswer answer = sendJson(FULL_JSON);
+        ApiResponse response = sendJson(FULL_JSON);
 
-        assertThat(answer.text()).isEqualTo("{}");
+        assertThat(response.text()).isEqualTo("{}");
         assertThat(logs.values()).containsExactly(FULL_RECORD);
         assertThat(logs.times()).containsExactly(Instant.parse("2026-05-01T11:00:00.123Z"));
     }
 
     @Test
     void logInCompressedProtobufBecomesTheSameRecord() {
-        HttpAnswer answer = api.sendBinary(
+        ApiResponse response = api.sendBinary(
                 "POST",
                 OTLP,
                 Map.of("content-type", PROTOBUF, "content-encoding", "gzip", "accept", "application/json"),
                 LogTopic.gzip(fullProtobuf().toByteArray()));
 
-        assertThat(answer.type()).isEqualTo(PROTOBUF);
-        assertThat(answer.body().isEmpty()).isTrue();
+        assertThat(response.type()).isEqualTo(PROTOBUF);
+        assertThat(response.body().isEmpty()).isTrue();
         assertThat(logs.values()).containsExactly(FULL_RECORD);
     }
 
@@ -182,13 +182,13 @@ abstract class OtlpLogsTest {
                 .map(text -> logWithBody(text) + "," + logWithBody("x".repeat(200)))
                 .toArray(String[]::new);
 
-        HttpAnswer answer =
+        ApiResponse response =
                 api.send("POST", OTLP, Map.of("content-type", "application/json", header, "1"), request(bodies));
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.json().at("/partialSuccess/rejectedLogRecords").asInt())
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.json().at("/partialSuccess/rejectedLogRecords").asInt())
                 .isEqualTo(count);
-        assertThat(answer.json().at("/partialSuccess/errorMessage").asText()).contains("max.message.bytes");
+        assertThat(response.json().at("/partialSuccess/errorMessage").asText()).contains("max.message.bytes");
         assertThat(bodies()).isEqualTo(small);
         assertThat(logs.partitions()).hasSize(1);
     }
@@ -200,10 +200,10 @@ abstract class OtlpLogsTest {
             deep = bytes(5, bytes(1, deep));
         }
 
-        HttpAnswer answer = sendProtobuf(protobufRequest(bytes(5, deep), bytes(5, text(1, "good"))));
+        ApiResponse response = sendProtobuf(protobufRequest(bytes(5, deep), bytes(5, text(1, "good"))));
 
         UnknownFieldSet partial = UnknownFieldSet.parseFrom(
-                parse(answer).getField(1).getLengthDelimitedList().getFirst());
+                parse(response).getField(1).getLengthDelimitedList().getFirst());
         assertThat(partial.getField(1).getVarintList()).containsExactly(1L);
         assertThat(bodies()).containsExactly("good");
     }
@@ -231,7 +231,7 @@ abstract class OtlpLogsTest {
                         sendJson(withLargeResource(request(Arrays.copyOf(many, 1_000)))),
                         api.sendBinary(
                                 "POST", OTLP, Map.of("content-type", PROTOBUF, "content-encoding", "gzip"), zipped)))
-                .extracting(HttpAnswer::status)
+                .extracting(ApiResponse::status)
                 .containsOnly(413);
         assertThat(logs.records()).isEmpty();
     }
@@ -246,7 +246,7 @@ abstract class OtlpLogsTest {
         {"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":1}]}]}]} | logRecords/0/body
         """)
     void malformedJsonReturns400WithAStatusMessage(String body, String message) {
-        HttpAnswer refused = sendJson(body);
+        ApiResponse refused = sendJson(body);
 
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.json().path("code").asInt()).isEqualTo(3);
@@ -271,7 +271,7 @@ abstract class OtlpLogsTest {
 
     @Test
     void emptyRequestSucceedsOnlyIfTheTopicExists() throws InvalidProtocolBufferException {
-        HttpAnswer missing =
+        ApiResponse missing =
                 api.sendBinary("POST", TOPICS + "/missing/otlp/v1/logs", Map.of("content-type", PROTOBUF), new byte[0]);
 
         assertThat(sendProtobuf(ByteString.EMPTY).status()).isEqualTo(200);
@@ -305,11 +305,11 @@ abstract class OtlpLogsTest {
                 .toList();
     }
 
-    private HttpAnswer sendJson(String body) {
+    private ApiResponse sendJson(String body) {
         return api.postAsTyped(OTLP, "application/json", body);
     }
 
-    private HttpAnswer sendProtobuf(ByteString body) {
+    private ApiResponse sendProtobuf(ByteString body) {
         return api.sendBinary("POST", OTLP, Map.of("content-type", PROTOBUF), body.toByteArray());
     }
 
@@ -330,9 +330,9 @@ abstract class OtlpLogsTest {
         return json.replace('\'', '"');
     }
 
-    private static UnknownFieldSet parse(HttpAnswer answer) throws InvalidProtocolBufferException {
-        assertThat(answer.type()).isEqualTo(PROTOBUF);
-        return UnknownFieldSet.parseFrom(answer.body().toByteArray());
+    private static UnknownFieldSet parse(ApiResponse response) throws InvalidProtocolBufferException {
+        assertThat(response.type()).isEqualTo(PROTOBUF);
+        return UnknownFieldSet.parseFrom(response.body().toByteArray());
     }
 
     private static ByteString fullProtobuf() {

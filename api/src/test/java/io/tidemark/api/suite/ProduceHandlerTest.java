@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
@@ -41,14 +41,14 @@ abstract class ProduceHandlerTest {
 
     @Test
     void produceReturnsMetadataOfTheStoredRecord() {
-        HttpAnswer answer = api.post(RECORDS, """
+        ApiResponse response = api.post(RECORDS, """
             {"partition_id":1,"key":{"type":"STRING","data":"ä"},"value":{"type":"JSON","data":{"n": 1.50}},
              "headers":[{"name":"h","value":"AQI="},{"name":"h","value":null}],
              "timestamp":"2026-05-01T13:59:59.5+02:00"}\
             """);
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.body().utf8())
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.body().utf8())
                 .isEqualTo("{\"error_code\":200,\"cluster_id\":\"test\",\"topic_name\":\"orders\",\"partition_id\":1,"
                         + "\"offset\":0,\"timestamp\":" + (NOW.toEpochMilli() - 500)
                         + ",\"key\":{\"type\":\"STRING\",\"size\":2},\"value\":{\"type\":\"JSON\",\"size\":10}}\n");
@@ -86,7 +86,7 @@ abstract class ProduceHandlerTest {
         for (Map<String, String> headers : List.of(
                 Map.of("content-type", "application/json"),
                 Map.of("content-type", "application/json", "idempotency-key", "job"))) {
-            HttpAnswer refused = api.send("POST", RECORDS, headers, body);
+            ApiResponse refused = api.send("POST", RECORDS, headers, body);
 
             List<String> errors = new ArrayList<>(Collections.nCopies(80, "OPERATION_NOT_ATTEMPTED"));
             errors.add(40, error);
@@ -110,8 +110,8 @@ abstract class ProduceHandlerTest {
         String record = fields.formatted("x".repeat(1_100_000));
         String path = TOPICS + "/" + topic + "/records";
 
-        HttpAnswer lines = api.post(path, ("{" + record + "}").repeat(2));
-        HttpAnswer lists = api.post(path + ":batch", "{\"entries\":[{\"id\":\"a\"," + record + "}]}");
+        ApiResponse lines = api.post(path, ("{" + record + "}").repeat(2));
+        ApiResponse lists = api.post(path + ":batch", "{\"entries\":[{\"id\":\"a\"," + record + "}]}");
 
         assertThat(List.of(lines.status(), lists.status())).containsOnly(status);
         assertThat(lines.values()).hasSize(2);
@@ -122,16 +122,16 @@ abstract class ProduceHandlerTest {
 
     @Test
     void produceWithEntriesListReturnsEachResultWithTheIdOfItsEntry() {
-        HttpAnswer answer = api.post(BATCH, """
+        ApiResponse response = api.post(BATCH, """
             {"entries":[{"id":"a","partition_id":0},{"id":"b","partition_id":9},{"id":"c","partition_id":0}]}\
             """);
 
-        assertThat(answer.status()).isEqualTo(207);
-        assertThat(answer.json().path("successes"))
+        assertThat(response.status()).isEqualTo(207);
+        assertThat(response.json().path("successes"))
                 .extracting(entry ->
                         entry.path("id").textValue() + entry.path("offset").longValue())
                 .containsExactly("a0", "c1");
-        assertThat(answer.json().at("/failures/0/kafka_error").textValue()).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
+        assertThat(response.json().at("/failures/0/kafka_error").textValue()).isEqualTo("UNKNOWN_TOPIC_OR_PARTITION");
     }
 
     @ParameterizedTest
@@ -165,7 +165,7 @@ abstract class ProduceHandlerTest {
                 "{\"producer_epoch\":32768}                  | from -32768 to 32767",
             })
     void produceWithInvalidBodyIsRejectedAndStoresNothing(String body, String message) {
-        HttpAnswer rejected = api.post(RECORDS, body);
+        ApiResponse rejected = api.post(RECORDS, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
         assertNothingIsStored();
@@ -184,7 +184,7 @@ abstract class ProduceHandlerTest {
                 "{\"entries\":[{\"id\":\"a\"},{\"id\":\"b\",\"key\":0}]} | entries[1], key is not a JSON object",
             })
     void produceWithInvalidEntriesFieldReturns400AndStoresNothing(String body, String message) {
-        HttpAnswer rejected = api.post(BATCH, body);
+        ApiResponse rejected = api.post(BATCH, body);
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
         assertNothingIsStored();
@@ -210,10 +210,10 @@ abstract class ProduceHandlerTest {
     @Exhaustive
     void produceWithTooLargeBodyIsRejected(int above, int status) {
         String padded = "{}" + " ".repeat(HttpLimits.MAX_CARRIED_BYTES + above - 2);
-        HttpAnswer answer = api.post(RECORDS, padded);
-        assertThat(answer.status()).isEqualTo(status);
+        ApiResponse response = api.post(RECORDS, padded);
+        assertThat(response.status()).isEqualTo(status);
         if (status == 413) {
-            assertThat(answer.json().path("message").textValue())
+            assertThat(response.json().path("message").textValue())
                     .contains("6000000 bytes of text", "4500000 bytes of binary", "several requests");
         }
     }
@@ -228,7 +228,7 @@ abstract class ProduceHandlerTest {
         Bytes batch =
                 BatchWriter.write(List.of(record("a"), record("b")), CompressionCodec.GZIP, Optional.empty(), false);
         api.sendBinary("POST", RAW, OCTETS, batch.toByteArray());
-        HttpAnswer second = api.sendBinary("POST", RAW, OCTETS, batch.toByteArray());
+        ApiResponse second = api.sendBinary("POST", RAW, OCTETS, batch.toByteArray());
 
         assertThat(second.text())
                 .isEqualTo("{\"partition_id\":0,\"base_offset\":2,\"last_offset\":3,\"log_append_time\":-1,"
@@ -240,7 +240,7 @@ abstract class ProduceHandlerTest {
         byte[] batch = BatchWriter.write(List.of(record("a")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)
                 .slice(0, 60)
                 .toByteArray();
-        HttpAnswer rejected = api.sendBinary("POST", RAW, OCTETS, batch);
+        ApiResponse rejected = api.sendBinary("POST", RAW, OCTETS, batch);
         assertThat(rejected.status()).isEqualTo(422);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo("INVALID_RECORD");
     }
@@ -250,7 +250,7 @@ abstract class ProduceHandlerTest {
         byte[] batch = BatchWriter.write(List.of(record("a")), CompressionCodec.UNCOMPRESSED, Optional.empty(), false)
                 .toByteArray();
         batch[batch.length - 1] ^= 1;
-        HttpAnswer rejected = api.sendBinary("POST", RAW, OCTETS, batch);
+        ApiResponse rejected = api.sendBinary("POST", RAW, OCTETS, batch);
         assertThat(rejected.status()).isEqualTo(422);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo("CORRUPT_MESSAGE");
     }
@@ -306,7 +306,7 @@ abstract class ProduceHandlerTest {
         assertThat(gap.path("kafka_error").textValue()).isEqualTo("OUT_OF_ORDER_SEQUENCE_NUMBER");
         assertThat(gap.path("error_code").intValue()).isEqualTo(40900);
 
-        HttpAnswer twice = api.send("POST", RECORDS, headers, "{\"producer_id\":5}");
+        ApiResponse twice = api.send("POST", RECORDS, headers, "{\"producer_id\":5}");
         assertThat(twice.json().path("message").textValue()).contains("not both");
     }
 
@@ -321,7 +321,7 @@ abstract class ProduceHandlerTest {
                 "tidemark-producer-epoch", Integer.toString(epoch),
                 "tidemark-base-sequence", Integer.toString(sequence));
 
-        for (HttpAnswer rejected :
+        for (ApiResponse rejected :
                 List.of(api.post(RECORDS, fields), api.send("POST", RECORDS, headers, "{\"partition_id\":0}"))) {
             assertThat(rejected.status()).isEqualTo(422);
             assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo("INVALID_RECORD");
@@ -346,7 +346,7 @@ abstract class ProduceHandlerTest {
                         Optional.of(new ProducerIdAndSequence(1, (short) 0, 0)),
                         true)
                 .toByteArray();
-        HttpAnswer rejected = api.sendBinary("POST", RAW, OCTETS, batch);
+        ApiResponse rejected = api.sendBinary("POST", RAW, OCTETS, batch);
         assertThat(rejected.status()).isEqualTo(403);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
     }
@@ -397,7 +397,7 @@ abstract class ProduceHandlerTest {
     }
 
     private long highWatermark() {
-        HttpAnswer end = api.get(TOPICS + "/orders/partitions/0/offset?offset_type=latest");
+        ApiResponse end = api.get(TOPICS + "/orders/partitions/0/offset?offset_type=latest");
         return end.json().path("offset").longValue();
     }
 

@@ -4,17 +4,17 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.List;
 import java.util.Map;
 
 /** The requests of one queue. Their JSON has ' in place of ". */
 record QueueClient(InMemoryApiClient api, String topic, String group) {
-    HttpAnswer send(String method, String suffix, String json) {
+    ApiResponse send(String method, String suffix, String json) {
         return sendTo(method, TOPICS + "/" + topic + "/queues/" + group + suffix, json);
     }
 
-    HttpAnswer sendTo(String method, String target, String json) {
+    ApiResponse sendTo(String method, String target, String json) {
         return api.send(method, target, Map.of("content-type", "application/json"), json.replace('\'', '"'));
     }
 
@@ -64,13 +64,13 @@ record QueueClient(InMemoryApiClient api, String topic, String group) {
                 .toList();
     }
 
-    static JsonNode ok(HttpAnswer answer) {
-        assertThat(answer.status()).as(answer.text()).isBetween(200, 201);
-        return answer.json();
+    static JsonNode ok(ApiResponse response) {
+        assertThat(response.status()).as(response.text()).isBetween(200, 201);
+        return response.json();
     }
 
-    static void assertRefused(HttpAnswer answer, int status, String... words) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.json().path("message").asText()).contains(words);
+    static void assertRefused(ApiResponse response, int status, String... words) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.json().path("message").asText()).contains(words);
     }
 }

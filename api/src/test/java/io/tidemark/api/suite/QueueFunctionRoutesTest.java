@@ -5,7 +5,7 @@ import static io.tidemark.api.suite.QueueClient.assertRefused;
 import static io.tidemark.api.suite.QueueClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,8 +31,8 @@ abstract class QueueFunctionRoutesTest {
     void functionCanBeSetChangedAndRemoved() {
         assertThat(queue.status().get("function").isNull()).isTrue();
 
-        HttpAnswer created = queue.send("PUT", "/function", FUNCTION + "}");
-        HttpAnswer changed =
+        ApiResponse created = queue.send("PUT", "/function", FUNCTION + "}");
+        ApiResponse changed =
                 queue.send("PUT", "/function", FUNCTION + ",'concurrency':100,'batch_size':1,'decode':true}");
 
         assertThat(List.of(created.status(), changed.status())).containsExactly(201, 200);
@@ -90,12 +90,12 @@ abstract class QueueFunctionRoutesTest {
                         queue.send("PUT", "/function", FUNCTION + ",'concurrency':1}"),
                         queue.send("POST", ":resume", ""),
                         queue.send("GET", "", "")))
-                .map(answer -> ok(answer).at("/function/state").asText())
+                .map(response -> ok(response).at("/function/state").asText())
                 .containsExactly("PAUSED", "PAUSED", "PAUSED", "IDLE", "IDLE");
     }
 
     @Test
-    void redriveShowsHowManyLettersAreLeft() {
+    void redriveShowsHowManyDeadLettersAreLeft() {
         queue.append(0, 1_000, 2_000);
         queue.acknowledge(QueueClient.entry(queue.receive("{}"), "REJECT"));
         ok(queue.send("PUT", "/function", FUNCTION + "}"));

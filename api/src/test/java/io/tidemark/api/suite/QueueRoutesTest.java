@@ -8,7 +8,7 @@ import static io.tidemark.api.suite.QueueClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.GroupId;
@@ -45,7 +45,7 @@ abstract class QueueRoutesTest {
             delimiter = '|',
             value = {"{}|0", "{'start':'earliest'}|3", "{'start':'latest'}|0", "{'start':'1970-01-01T00:00:02Z'}|2"})
     void newQueueBeginsAtItsStart(String body, long lag) {
-        HttpAnswer created = queue.send("PUT", "", body);
+        ApiResponse created = queue.send("PUT", "", body);
 
         assertThat(created.status()).isEqualTo(201);
         assertThat(created.json().path("lag").asLong()).isEqualTo(lag);
@@ -55,7 +55,7 @@ abstract class QueueRoutesTest {
     void secondPutChangesNothing() {
         JsonNode created = ok(queue.send("PUT", "", "{'start':'earliest','dead_letters':false}"));
 
-        HttpAnswer again = queue.send("PUT", "", "{'start':'latest','retry_backoff_ms':1}");
+        ApiResponse again = queue.send("PUT", "", "{'start':'latest','retry_backoff_ms':1}");
 
         assertThat(again.status()).isEqualTo(200);
         assertThat(List.of("lag", "dead_letter_topic", "retry_backoff_ms"))
@@ -125,10 +125,10 @@ abstract class QueueRoutesTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true"})
-    void furtherQueueOfAGroupGetsItsOwnDeadLetterTopic(boolean firstHasLetters, boolean secondHasLetters) {
-        ok(queue.send("PUT", "", "{'dead_letters':" + firstHasLetters + "}"));
+    void furtherQueueOfAGroupGetsItsOwnDeadLetterTopic(boolean firstHasDeadLetters, boolean secondHasDeadLetters) {
+        ok(queue.send("PUT", "", "{'dead_letters':" + firstHasDeadLetters + "}"));
         QueueClient refunds = onNewTopic("refunds");
-        ok(refunds.send("PUT", "", "{'dead_letters':" + secondHasLetters + "}"));
+        ok(refunds.send("PUT", "", "{'dead_letters':" + secondHasDeadLetters + "}"));
 
         reject(refunds, 2, 1);
 
@@ -136,8 +136,8 @@ abstract class QueueRoutesTest {
         assertThat(deadLetterTopic(refunds)).matches("dlq\\.billing\\.refunds-[0-9a-f]{8}");
         assertThat(refunds.status().path("dead_letters").asInt()).isEqualTo(2);
         assertThat(queue.status().path("dead_letters").asInt(-1)).isZero();
-        QueueClient onLetters = new QueueClient(api, deadLetterTopic(refunds), "billing");
-        JsonNode worker = ok(onLetters.send("PUT", "", "{'start':'earliest'}"));
+        QueueClient onDeadLetters = new QueueClient(api, deadLetterTopic(refunds), "billing");
+        JsonNode worker = ok(onDeadLetters.send("PUT", "", "{'start':'earliest'}"));
         assertThat(worker.path("lag").asInt()).isEqualTo(2);
         assertThat(worker.hasNonNull("dead_letter_topic")).isFalse();
     }
@@ -223,7 +223,7 @@ abstract class QueueRoutesTest {
     }
 
     @Test
-    void queueOnTheLettersAndOneOfADeletedTopicShareNothing() {
+    void queueOnTheDeadLettersAndOneOfADeletedTopicShareNothing() {
         ok(queue.send("PUT", "", "{}"));
         ok(new QueueClient(api, "dlq.billing", "billing").send("PUT", "", "{}"));
         queue.sendTo("DELETE", TOPICS + "/orders", "");
@@ -235,7 +235,7 @@ abstract class QueueRoutesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 400_000})
-    void queuesThatShareATopicCountOnlyTheirOwnLetters(int valueBytes) {
+    void queuesThatShareATopicCountOnlyTheirOwnDeadLetters(int valueBytes) {
         QueueClient large = onNewTopic("large");
         QueueClient small = onNewTopic("small");
         createAsShareConsumer("large", "small");
@@ -255,7 +255,7 @@ abstract class QueueRoutesTest {
     }
 
     @Test
-    void topicThatIsMadeAgainCountsNoLetterOfTheDeletedOne() {
+    void topicThatIsMadeAgainCountsNoDeadLetterOfTheDeletedOne() {
         QueueClient jobs = onNewTopic("jobs");
         ok(jobs.send("PUT", "", "{}"));
         reject(jobs, 9, 400_000);
@@ -319,15 +319,15 @@ abstract class QueueRoutesTest {
     }
 
     @Test
-    void queueOnTheDeadLetterTopicExistsBeforeTheFirstLetterAndGetsItsReason() throws IOException {
+    void queueOnTheDeadLetterTopicExistsBeforeTheFirstDeadLetterAndGetsItsReason() throws IOException {
         ok(queue.send("PUT", "", "{'start':'earliest'}"));
-        QueueClient letters = new QueueClient(api, "dlq.billing", "billing");
-        ok(letters.send("PUT", "", "{'start':'earliest'}"));
+        QueueClient deadLetters = new QueueClient(api, "dlq.billing", "billing");
+        ok(deadLetters.send("PUT", "", "{'start':'earliest'}"));
 
         queue.acknowledge(entry(queue.receive("{}"), "REJECT", 1L).replace("}", ",'reason':'no item'}"));
 
-        assertThat(letters.status().path("lag").asLong()).isEqualTo(1);
-        assertThat(letters.receive("{}").at("/data/0/headers/5/value").binaryValue())
+        assertThat(deadLetters.status().path("lag").asLong()).isEqualTo(1);
+        assertThat(deadLetters.receive("{}").at("/data/0/headers/5/value").binaryValue())
                 .asString()
                 .isEqualTo("no item");
     }
@@ -425,7 +425,7 @@ abstract class QueueRoutesTest {
                         queue.send("POST", ":seek", "{'timestamp':'0'}"),
                         queue.send("POST", "/deliveries:receive", "{}"),
                         queue.send("POST", "/deliveries:acknowledge", "{" + accepted + "}")))
-                .allSatisfy(answer -> assertRefused(answer, 404, "has no queue billing"));
+                .allSatisfy(response -> assertRefused(response, 404, "has no queue billing"));
         assertThat(api.get(QUEUES).json().path("data")).isEmpty();
     }
 

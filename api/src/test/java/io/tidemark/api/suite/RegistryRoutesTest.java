@@ -3,7 +3,7 @@ package io.tidemark.api.suite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
 import java.util.List;
@@ -274,10 +274,10 @@ abstract class RegistryRoutesTest {
         String guid = "11111111-2222-3333-4444-555555555555";
         ok("PUT /mode/s", "{'mode':'IMPORT'}");
 
-        HttpAnswer answer =
+        ApiResponse response =
                 ok("POST /subjects/s/versions", "{'schema':'\\'int\\'','id':70,'version':5,'guid':'" + guid + "'}");
 
-        assertThat(answer.text()).isEqualTo(quoted("{'id':70,'guid':'" + guid + "','subject':'s','version':5}"));
+        assertThat(response.text()).isEqualTo(quoted("{'id':70,'guid':'" + guid + "','subject':'s','version':5}"));
         assertThat(ok("GET /schemas/guids/" + guid, "").json().path("id").intValue())
                 .isEqualTo(70);
     }
@@ -287,11 +287,11 @@ abstract class RegistryRoutesTest {
         String body =
                 "{'schema':'\\'int\\'','schemaType':null,'references':null,'metadata':{'tags':null,'properties':{}},'ruleSet':{'domainRules':[]},'id':-1,'version':0,'new':1}";
 
-        HttpAnswer answer = api.postAsTyped(
+        ApiResponse response = api.postAsTyped(
                 "/subjects/s/versions/?normalize=False&new", "application/vnd.schemaregistry.v1+json", quoted(body));
 
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        assertThat(ok("POST /subjects/s/versions", INT).json()).isEqualTo(answer.json());
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        assertThat(ok("POST /subjects/s/versions", INT).json()).isEqualTo(response.json());
         assertThat(api.send(
                                 "GET",
                                 "/subjects/?deleted=None&deleted=x",
@@ -369,21 +369,21 @@ abstract class RegistryRoutesTest {
     }
 
     private void assertError(String request, String body, int code) {
-        HttpAnswer answer = send(request, body);
+        ApiResponse response = send(request, body);
 
-        assertThat(answer.json().path("error_code").intValue())
-                .as("%s: %s", request, answer.text())
+        assertThat(response.json().path("error_code").intValue())
+                .as("%s: %s", request, response.text())
                 .isEqualTo(code);
-        assertThat(String.valueOf(code)).startsWith(String.valueOf(answer.status()));
+        assertThat(String.valueOf(code)).startsWith(String.valueOf(response.status()));
     }
 
-    private HttpAnswer ok(String request, String body) {
-        HttpAnswer answer = send(request, body);
-        assertThat(answer.status()).as("%s: %s", request, answer.text()).isEqualTo(200);
-        return answer;
+    private ApiResponse ok(String request, String body) {
+        ApiResponse response = send(request, body);
+        assertThat(response.status()).as("%s: %s", request, response.text()).isEqualTo(200);
+        return response;
     }
 
-    private HttpAnswer send(String request, String body) {
+    private ApiResponse send(String request, String body) {
         String[] words = request.split(" ", 2);
         return api.send(words[0], words[1], Map.of("content-type", "application/json"), quoted(body));
     }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -99,9 +99,9 @@ abstract class SchemaRecordsTest {
     void dataWithoutATypeGetsTheLatestSchemaOfTheTopic() {
         api.post("/subjects/orders-value/versions", "{\"schema\":\"\\\"long\\\"\"}");
 
-        HttpAnswer answer = api.postAsTyped(RECORDS, "application/json", "{\"value\":{\"data\":7}}");
+        ApiResponse response = api.postAsTyped(RECORDS, "application/json", "{\"value\":{\"data\":7}}");
 
-        assertThat(answer.json().at("/value/type").asText()).as(answer.text()).isEqualTo("AVRO");
+        assertThat(response.json().at("/value/type").asText()).as(response.text()).isEqualTo("AVRO");
         assertThat(api.get(FETCH).json().at("/data/0/decoded_value/data").intValue())
                 .isEqualTo(7);
     }
@@ -148,9 +148,9 @@ abstract class SchemaRecordsTest {
         register("orders-value", "'long'");
         register("other", "'double'");
 
-        HttpAnswer answer = api.postAsTyped(RECORDS, "application/json", quoted("{'value':{" + fields + ",'data':1}}"));
+        ApiResponse response = api.postAsTyped(RECORDS, "application/json", quoted("{'value':{" + fields + ",'data':1}}"));
 
-        assertThat(answer.json().at("/value/schema_id").intValue()).isEqualTo(id);
+        assertThat(response.json().at("/value/schema_id").intValue()).isEqualTo(id);
         assertThat(api.get(FETCH).json().at("/data/0/decoded_value/schema_id").intValue())
                 .isEqualTo(id);
     }
@@ -185,7 +185,7 @@ abstract class SchemaRecordsTest {
                 "'type':'AVRO','schema':'{','data':{} | 42201 | The schema is invalid",
                 "'type':'AVRO','schema':'[]','data':{} | 409 | The schema is incompatible"
             })
-    void badRecordFailsTheRequestWithItsPlaceAndCause(String fields, int code, String message) {
+    void badRecordFailsTheRequestWithItsPositionAndCause(String fields, int code, String message) {
         register("orders-value", ORDER);
 
         JsonNode error = post("{'value':{'type':'AVRO','data':{'id':1}}}{'value':{" + fields + "}}")
@@ -200,10 +200,10 @@ abstract class SchemaRecordsTest {
 
     @Test
     void missingTopicLeavesNoSubjectBehind() {
-        HttpAnswer answer =
+        ApiResponse response =
                 api.post(TOPICS + "/typo/records", quoted("{'value':{'type':'JSONSCHEMA','schema':'{}','data':1}}"));
 
-        assertThat(answer.status()).isEqualTo(404);
+        assertThat(response.status()).isEqualTo(404);
         assertThat(api.tidemark().registryStore().subjects()).isEmpty();
     }
 
@@ -224,9 +224,9 @@ abstract class SchemaRecordsTest {
         register("orders-value", ORDER);
         faults.beforeFirst(SchemaRecordsTest::isForRegistry, () -> env.passes(Duration.ofSeconds(30)));
 
-        HttpAnswer answer = post("{'value':{'type':'AVRO','data':{'id':1}}}".repeat(2));
+        ApiResponse response = post("{'value':{'type':'AVRO','data':{'id':1}}}".repeat(2));
 
-        assertThat(answer.json().path("message").asText()).startsWith("There was not enough time to encode");
+        assertThat(response.json().path("message").asText()).startsWith("There was not enough time to encode");
     }
 
     @Test
@@ -311,7 +311,7 @@ abstract class SchemaRecordsTest {
         List<JsonNode> reports =
                 post("{'value':{'type':'JSON','data':{'id':1}}}{'value':{'type':'AVRO','data':{'id':1}}}")
                         .values();
-        HttpAnswer batch = api.sendBinary(
+        ApiResponse batch = api.sendBinary(
                 "POST",
                 TOPICS + "/orders/partitions/0/records",
                 Map.of("content-type", "application/octet-stream"),
@@ -549,7 +549,7 @@ abstract class SchemaRecordsTest {
         return Bytes.wrap(HexFormat.of().parseHex("00%08x%s".formatted(id, hex)));
     }
 
-    private HttpAnswer post(String body) {
+    private ApiResponse post(String body) {
         return api.post(RECORDS, quoted(body));
     }
 

@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -123,25 +123,25 @@ abstract class SplitRoutesTest {
         /histogram?limit=5                                   | requires split_bytes
         """)
     void wrongParameterIsRefusedByName(String target, String reason) {
-        HttpAnswer answer = api.get(TOPIC + target);
+        ApiResponse response = api.get(TOPIC + target);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(reason);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(reason);
     }
 
     @Test
     void planInTheBinaryFormIsRefused() {
         Map<String, String> headers = Map.of("content-type", "application/json", "accept", "application/octet-stream");
 
-        HttpAnswer answer = api.send("POST", TOPIC + "/records:read", headers, "{\"split_bytes\":1}");
+        ApiResponse response = api.send("POST", TOPIC + "/records:read", headers, "{\"split_bytes\":1}");
 
-        assertThat(answer.json().path("message").asText()).contains("Accept: application/json");
+        assertThat(response.json().path("message").asText()).contains("Accept: application/json");
     }
 
     private JsonNode get(String target) {
-        HttpAnswer answer = api.get(TOPIC + target);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json();
+        ApiResponse response = api.get(TOPIC + target);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json();
     }
 
     /** A question mark follows an uncut rest. */

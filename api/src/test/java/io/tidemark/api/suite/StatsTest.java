@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.record.BatchWriter;
@@ -112,7 +112,7 @@ abstract class StatsTest {
     }
 
     @Test
-    void valueWithoutFieldsIsCountedAndNamedOnlyIfTheQuestionLooksIntoIt() {
+    void valueWithoutFieldsIsCountedAndNamedOnlyIfTheQueryLooksIntoIt() {
         Bytes latin1 = Bytes.wrap(json("{'n':7,'city':'Zürich'}").getBytes(ISO_8859_1));
         Bytes unknownSchema = Bytes.wrap(new byte[] {0, 0, 0, 0, 9, 14});
         append("{'n':7,", "{'n':5}");
@@ -320,12 +320,12 @@ abstract class StatsTest {
     @Test
     void pageEndsEarlyIfNoMemoryIsSpare() {
         append(IntStream.range(0, 30_000).mapToObj(i -> record(i, "k" + i, "{}")));
-        String question = "'stats':{'group_by':['key'],'results':[]}";
-        assertThat(pages(question)).hasSize(1);
+        String query = "'stats':{'group_by':['key'],'results':[]}";
+        assertThat(pages(query)).hasSize(1);
         long spare = WorkMemory.PROCESS.spareBytes();
         assertThat(WorkMemory.PROCESS.tryTakeSpare(spare)).isTrue();
         try {
-            assertThat(pages(question).stream().map(page -> page.path("rows").size()))
+            assertThat(pages(query).stream().map(page -> page.path("rows").size()))
                     .hasSize(3)
                     .allMatch(size -> size < 12_000);
         } finally {
@@ -346,7 +346,7 @@ abstract class StatsTest {
     }
 
     @Test
-    void tokenFitsOnlyItsQuestion() {
+    void tokenFitsOnlyItsQuery() {
         append("{}", "{}");
         JsonNode token = ask("'max_bytes':1,'stats':{'results':[{'sum':'a'}]}").path("next_page_token");
 
@@ -385,11 +385,11 @@ abstract class StatsTest {
         'stats':{'results':[]},'follow':true                | cannot be combined with follow
         'stats':{'results':[]},'max_wait_ms':5              | cannot be combined with follow
         """)
-    void badQuestionIsRefusedWithAHint(String fields, String hint) {
-        HttpAnswer answer = send(fields);
+    void badQueryIsRefusedWithAHint(String fields, String hint) {
+        ApiResponse response = send(fields);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains(hint);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains(hint);
     }
 
     @ParameterizedTest
@@ -399,7 +399,7 @@ abstract class StatsTest {
         "2020-10-25 02:00+01:00, 2020-10-25T03:00Z, 2",
         "1970-01-01, 2020-10-25, 2"
     })
-    void rangeWithoutAZoneIsInThatOfTheQuestion(String from, String to, int hours) {
+    void rangeWithoutAZoneIsInThatOfTheQuery(String from, String to, int hours) {
         long firstMs = Instant.parse("2020-10-24T20:00:00Z").toEpochMilli();
         append(IntStream.range(0, 30).mapToObj(hour -> record(firstMs + hour * 3_600_000L, "k", "{}")));
 
@@ -530,15 +530,15 @@ abstract class StatsTest {
                 "{'city':'Oslo','tags':['a','b'],'o':{'id':1,'items_sold':2,'items':[{'sku':'tea'},{'sku':'pot','price':100}]}}",
                 "{'o':{'items':[{'sku':'cup','price':[3,4]}]}}");
 
-        HttpAnswer answer = send(
+        ApiResponse response = send(
                 "%s,'stats':{'group_by':%s,'results':[{'%s':'o.items.price'}]}".formatted(conditions, groupBy, kind));
 
-        assertThat(answer.status()).as(answer::text).isEqualTo(status);
+        assertThat(response.status()).as(response::text).isEqualTo(status);
         if (status == 400) {
-            assertThat(answer.json().path("error_name").asText()).isEqualTo("AMBIGUOUS_ARRAY");
-            assertThat(answer.text()).contains("o.items has several elements in the record at offset 0");
+            assertThat(response.json().path("error_name").asText()).isEqualTo("AMBIGUOUS_ARRAY");
+            assertThat(response.text()).contains("o.items has several elements in the record at offset 0");
         } else {
-            assertThat(answer.json().path("rows")).hasSize(1);
+            assertThat(response.json().path("rows")).hasSize(1);
         }
     }
 
@@ -580,12 +580,12 @@ abstract class StatsTest {
     }
 
     private JsonNode ask(String fields) {
-        HttpAnswer answer = send(fields);
-        assertThat(answer.status()).as(answer::text).isEqualTo(200);
-        return answer.json();
+        ApiResponse response = send(fields);
+        assertThat(response.status()).as(response::text).isEqualTo(200);
+        return response.json();
     }
 
-    private HttpAnswer send(String fields) {
+    private ApiResponse send(String fields) {
         return api.post(TOPIC + "/records:read", json("{" + fields + "}"));
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.BatchWriter;
@@ -41,7 +41,7 @@ abstract class StoreFailureReplyTest {
     void produceReturns503IfAllStoreWritesFail() {
         faults.fail(StoreCall::isWrite);
 
-        HttpAnswer failed = api.post(RECORDS, BOTH);
+        ApiResponse failed = api.post(RECORDS, BOTH);
 
         assertThat(failed.status()).isEqualTo(503);
         assertThat(failed.headers()).containsEntry("retry-after", "1");
@@ -55,7 +55,7 @@ abstract class StoreFailureReplyTest {
     void produceReturns504WithAResultPerRecordIfOnlyOnePartitionFails() {
         failPartition(1);
 
-        HttpAnswer partial = api.post(RECORDS, BOTH);
+        ApiResponse partial = api.post(RECORDS, BOTH);
 
         assertThat(partial.status()).isEqualTo(504);
         assertThat(partial.values())
@@ -78,7 +78,7 @@ abstract class StoreFailureReplyTest {
     void partlyFailedProduceWithAnIdempotencyKeyReturns504AndItsRetryStoresTheRest() {
         Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", "order 9");
         failPartition(1);
-        HttpAnswer partial = api.send("POST", RECORDS, headers, BOTH);
+        ApiResponse partial = api.send("POST", RECORDS, headers, BOTH);
         assertThat(partial.status()).isEqualTo(504);
         assertThat(partial.values())
                 .extracting(report -> report.path("error_code").intValue())
@@ -96,7 +96,7 @@ abstract class StoreFailureReplyTest {
     void unknownOutcomeOfAWriteReturnsStatus504WithItsReport() {
         loseReplyToTheFirstAppend();
 
-        HttpAnswer unknown = api.post(RECORDS, "{\"partition_id\":0}");
+        ApiResponse unknown = api.post(RECORDS, "{\"partition_id\":0}");
 
         assertThat(unknown.status()).isEqualTo(504);
         assertThat(unknown.headers()).doesNotContainKey("retry-after");
@@ -110,7 +110,7 @@ abstract class StoreFailureReplyTest {
         NewRecord tea = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
         Bytes batch = BatchWriter.write(List.of(tea), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
 
-        HttpAnswer unknown = api.sendBinary(
+        ApiResponse unknown = api.sendBinary(
                 "POST",
                 TOPICS + "/orders/partitions/0/records",
                 Map.of("content-type", "application/octet-stream"),
@@ -124,7 +124,7 @@ abstract class StoreFailureReplyTest {
     void valueThatCannotBeStoredReturns503() {
         faults.fail(StoreCall::isWrite);
 
-        HttpAnswer failed = api.post(VALUES, "tea");
+        ApiResponse failed = api.post(VALUES, "tea");
 
         assertThat(failed.status()).isEqualTo(503);
         assertThat(failed.headers()).containsEntry("retry-after", "1");
@@ -144,7 +144,7 @@ abstract class StoreFailureReplyTest {
         assertThat(api.send("POST", VALUES, key, "tea").status()).isEqualTo(504);
         faults.heal();
 
-        HttpAnswer again = api.send("POST", VALUES, key, "tea");
+        ApiResponse again = api.send("POST", VALUES, key, "tea");
 
         assertThat(again.status()).isEqualTo(200);
         assertThat(again.json().path("offset").intValue()).isZero();
@@ -164,7 +164,7 @@ abstract class StoreFailureReplyTest {
         api.post(TOPICS + "/orders/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"100\"}]}");
         failAppendsAfter(1);
 
-        HttpAnswer partial = sendLines(("x".repeat(20) + "\n").repeat(3));
+        ApiResponse partial = sendLines(("x".repeat(20) + "\n").repeat(3));
 
         assertThat(partial.status()).isEqualTo(504);
         assertThat(partial.json().path("message").asText()).contains("stored 1 of its records");
@@ -179,13 +179,13 @@ abstract class StoreFailureReplyTest {
         failAppendsAfter(1);
         String[] logs = Collections.nCopies(50, "{}").toArray(String[]::new);
 
-        HttpAnswer partial = api.post(OTLP, OtlpLogsTest.withLargeResource(OtlpLogsTest.request(logs)));
+        ApiResponse partial = api.post(OTLP, OtlpLogsTest.withLargeResource(OtlpLogsTest.request(logs)));
 
         assertThat(partial.status()).isEqualTo(504);
         assertThat(partial.json().path("message").asText()).contains("stored 42 of its records");
     }
 
-    private HttpAnswer sendLines(String body) {
+    private ApiResponse sendLines(String body) {
         return api.send("POST", VALUES, Map.of("content-type", "application/x-ndjson"), body);
     }
 

@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,21 +26,21 @@ abstract class SubscriptionRoutesTest {
         api.post(TOPICS + "/orders/records", "{\"partition_id\":0,\"value\":{\"type\":\"STRING\",\"data\":\"a\"}}");
     }
 
-    private HttpAnswer put(String fields) {
+    private ApiResponse put(String fields) {
         return api.send("PUT", SUBSCRIPTION, Map.of("content-type", "application/json"), FUNCTION + fields + "}");
     }
 
     @Test
     void putOfNewSubscriptionReturns201AndRepeatedPutReturns200() {
         String fields = ",\"start\":\"earliest\",\"batch_size\":7,\"tries\":3,\"dead_letters\":true";
-        HttpAnswer created = put(fields);
+        ApiResponse created = put(fields);
 
         assertThat(created.status()).isEqualTo(201);
         assertThat(created.json().path("state").asText()).isEqualTo("ACTIVE");
         JsonNode partition = created.json().path("partitions").path(0);
         assertThat(partition.path("next_offset").longValue()).isZero();
         assertThat(partition.path("lag").longValue()).isEqualTo(1);
-        HttpAnswer again = put(fields);
+        ApiResponse again = put(fields);
         assertThat(again.status()).isEqualTo(200);
         assertThat(again.json()).isEqualTo(created.json());
         assertThat(api.get(SUBSCRIPTION).json()).isEqualTo(created.json());
@@ -119,10 +119,10 @@ abstract class SubscriptionRoutesTest {
     void invalidSeekRequestReturns400WithTheReason(String body, String reason) {
         put("");
 
-        var answer = api.post(SUBSCRIPTION + ":seek", body);
+        var response = api.post(SUBSCRIPTION + ":seek", body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(reason);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(reason);
     }
 
     @ParameterizedTest
@@ -140,13 +140,13 @@ abstract class SubscriptionRoutesTest {
 
     @Test
     void subscriptionToDisallowedFunctionIsRejectedWithAHint() {
-        HttpAnswer answer = api.send(
+        ApiResponse response = api.send(
                 "PUT",
                 SUBSCRIPTION,
                 Map.of("content-type", "application/json"),
                 "{\"function\":\"http://127.0.0.1:9000/\"}");
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").textValue()).contains("ARN of a Lambda function");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").textValue()).contains("ARN of a Lambda function");
     }
 
     @Test
@@ -172,7 +172,7 @@ abstract class SubscriptionRoutesTest {
         "batch_window_ms":-1                   | must be 0 to 300000 ms
         """)
     void wrongFilterOrBatchWindowCreatesNothing(String field, String message) {
-        HttpAnswer refused = put("," + field);
+        ApiResponse refused = put("," + field);
 
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.json().path("message").asText()).contains(message);
@@ -180,7 +180,7 @@ abstract class SubscriptionRoutesTest {
     }
 
     @Test
-    void seekToATimeReportsItsEffectAndSkipsOnlyWithConsent() {
+    void seekToATimeReportsItsEffectAndSkipsOnlyWithConfirmation() {
         put(",\"start\":\"earliest\"");
         String later = "{\"timestamp\":\"2036-12-16\"";
 
@@ -280,17 +280,17 @@ abstract class SubscriptionRoutesTest {
 
     @Test
     void redriveIsAPartOfItsSubscriptionAndCannotBeDeleted() {
-        String letters = TOPICS + "/orders.billing.dead";
+        String deadLetters = TOPICS + "/orders.billing.dead";
         put("");
-        api.post(letters + "/records", "{}");
-        api.post(letters + "/records", "{}");
+        api.post(deadLetters + "/records", "{}");
+        api.post(deadLetters + "/records", "{}");
 
         JsonNode owner = api.post(SUBSCRIPTION + ":redrive", "").json();
-        HttpAnswer deletion = api.send("DELETE", letters + "/subscriptions/redrive", Map.of(), "");
+        ApiResponse deletion = api.send("DELETE", deadLetters + "/subscriptions/redrive", Map.of(), "");
 
         assertThat(owner.path("pending_dead_letters").asInt()).isEqualTo(2);
         assertThat(owner.at("/redrive/lag").asInt()).isEqualTo(2);
-        assertThat(api.get(letters + "/subscriptions").json().path("data")).isEmpty();
+        assertThat(api.get(deadLetters + "/subscriptions").json().path("data")).isEmpty();
         assertThat(deletion.status()).isEqualTo(400);
         assertThat(api.get(SUBSCRIPTION).json().path("redrive")).isEqualTo(owner.path("redrive"));
     }
@@ -332,10 +332,10 @@ abstract class SubscriptionRoutesTest {
     void invalidReplayStoresNothing(String body, String reason) {
         put("");
 
-        HttpAnswer answer = api.post(SUBSCRIPTION + ":replay", body);
+        ApiResponse response = api.post(SUBSCRIPTION + ":replay", body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(reason);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(reason);
         assertThat(api.get(SUBSCRIPTION + "-replay").status()).isEqualTo(404);
     }
 }

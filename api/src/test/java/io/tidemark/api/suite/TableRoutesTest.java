@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.table.TableRegistry;
 import io.tidemark.topic.RefusedColumns;
 import io.tidemark.topic.TableColumns;
@@ -64,7 +64,7 @@ abstract class TableRoutesTest {
 
     @Test
     void wrongDeclarationIsRefusedWithItsReason() {
-        HttpAnswer refused = enable("id integer");
+        ApiResponse refused = enable("id integer");
 
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains("INVALID_CONFIG", "unknown type 'integer'");
@@ -139,24 +139,24 @@ abstract class TableRoutesTest {
         "POST, /iceberg/v1/oauth/tokens, 403"
     })
     void refusalBelowIcebergHasItsErrorObject(String method, String path, int status) {
-        HttpAnswer answer = api.send(method, path, Map.of(), "");
+        ApiResponse response = api.send(method, path, Map.of(), "");
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.json().path("error").path("code").intValue()).isEqualTo(status);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.json().path("error").path("code").intValue()).isEqualTo(status);
         assertThat(api.get("/icebergs").json().has("error")).isFalse();
     }
 
-    private HttpAnswer repair() {
+    private ApiResponse repair() {
         return api.send("POST", TABLE + ":repair", Map.of(), "");
     }
 
-    private HttpAnswer enable(String columns) {
+    private ApiResponse enable(String columns) {
         return api.post(TOPIC + "/configs:alter", """
             {"data":[{"name":"tidemark.table.enable","value":"true"},{"name":"tidemark.table.columns","value":"%s"}]}
             """.formatted(columns));
     }
 
-    private HttpAnswer drop() {
+    private ApiResponse drop() {
         return api.send("DELETE", TABLE, Map.of(), "");
     }
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.BinaryRangePage;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -188,13 +188,13 @@ abstract class TimeRangeRoutesTest {
 
     @Test
     void binaryPageHasTheRecordsAndATokenThatJsonGoesOnWith() {
-        HttpAnswer answer = api.send(
+        ApiResponse response = api.send(
                 "POST",
                 TOPIC + "/records:read",
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"limit\":3}");
 
-        BinaryRangePage page = BinaryRangePages.decode(answer.body()).orElseThrow();
+        BinaryRangePage page = BinaryRangePages.decode(response.body()).orElseThrow();
         assertThat(page.records())
                 .extracting(found ->
                         found.partition() + found.record().value().orElseThrow().utf8())
@@ -260,17 +260,17 @@ abstract class TimeRangeRoutesTest {
         records?page_token=abc              | 400 | The page token is damaged
         """)
     void badQueryIsRefusedWithAHint(String target, int status, String hint) {
-        HttpAnswer answer = api.get(TOPIC + "/" + target);
+        ApiResponse response = api.get(TOPIC + "/" + target);
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.json().path("message").textValue()).contains(hint);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.json().path("message").textValue()).contains(hint);
     }
 
     @Test
     void unknownTimeZoneHasAnErrorName() {
-        HttpAnswer answer = api.get(TOPIC + "/histogram?by=day&zone=Mars");
+        ApiResponse response = api.get(TOPIC + "/histogram?by=day&zone=Mars");
 
-        assertThat(answer.json().path("error_name").asText()).isEqualTo("UNKNOWN_TIME_ZONE");
+        assertThat(response.json().path("error_name").asText()).isEqualTo("UNKNOWN_TIME_ZONE");
     }
 
     @ParameterizedTest

@@ -4,7 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.producer.ProducerIds;
 import java.net.URI;
 import java.util.ArrayList;
@@ -152,7 +152,7 @@ abstract class TransactionsHandlerTest {
     @Test
     void requestWithTransactionalIdInBothPathAndQueryIsRejected() {
         init("pay");
-        HttpAnswer rejected = api.get(TRANSACTIONS + "/pay?transactional_id=pay");
+        ApiResponse rejected = api.get(TRANSACTIONS + "/pay?transactional_id=pay");
 
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue())
@@ -178,10 +178,10 @@ abstract class TransactionsHandlerTest {
 
     @Test
     void unknownTransactionalIdIsNotFound() {
-        HttpAnswer answer = api.get(TRANSACTIONS + "/none");
+        ApiResponse response = api.get(TRANSACTIONS + "/none");
 
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(answer.json().path("kafka_error").textValue()).isEqualTo("TRANSACTIONAL_ID_NOT_FOUND");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(response.json().path("kafka_error").textValue()).isEqualTo("TRANSACTIONAL_ID_NOT_FOUND");
     }
 
     @Test
@@ -208,7 +208,7 @@ abstract class TransactionsHandlerTest {
             })
     void invalidInitProducerRequestFailsAsInKafka(String body, int status, String error) {
         init("pay");
-        HttpAnswer rejected = api.post(PRODUCERS, body.replace("ID", "" + producerId));
+        ApiResponse rejected = api.post(PRODUCERS, body.replace("ID", "" + producerId));
 
         assertThat(rejected.status()).isEqualTo(status);
         assertThat(rejected.json().path("kafka_error").textValue()).isEqualTo(error);
@@ -228,7 +228,7 @@ abstract class TransactionsHandlerTest {
             String id, String sent, int epoch, boolean committed, String error) {
         init("pay");
         String before = api.get(TRANSACTIONS).text();
-        HttpAnswer rejected = api.post(
+        ApiResponse rejected = api.post(
                 TRANSACTIONS + "/" + id + ":end",
                 "{\"producer_id\":%s,\"producer_epoch\":%d,\"committed\":%b}"
                         .formatted(sent.replace("ID", "" + producerId), epoch, committed));
@@ -249,7 +249,7 @@ abstract class TransactionsHandlerTest {
                 "{\"producer_id\":0,\"producer_epoch\":0,\"commit\":true}            | unknown field",
             })
     void endTransactionWithInvalidBodyIsRejected(String body, String message) {
-        HttpAnswer rejected = api.post(TRANSACTIONS + "/pay:end", body);
+        ApiResponse rejected = api.post(TRANSACTIONS + "/pay:end", body);
 
         assertThat(rejected.status()).isEqualTo(400);
         assertThat(rejected.json().path("message").textValue()).contains(message);
@@ -257,7 +257,7 @@ abstract class TransactionsHandlerTest {
 
     @Test
     void postToTransactionUrlWithoutTheEndSuffixReturns405() {
-        HttpAnswer rejected = api.post(TRANSACTIONS + "/pay", "{}");
+        ApiResponse rejected = api.post(TRANSACTIONS + "/pay", "{}");
 
         assertThat(rejected.status()).isEqualTo(405);
     }
@@ -288,7 +288,7 @@ abstract class TransactionsHandlerTest {
         produce("pay", 0, 7, 0);
         end("pay", 7, false);
         produce("pay", 0, 8, 0);
-        HttpAnswer batches = api.send(
+        ApiResponse batches = api.send(
                 "GET",
                 TOPICS + "/orders/partitions/0/records?offset=0",
                 Map.of("accept", "application/octet-stream"),
@@ -333,9 +333,9 @@ abstract class TransactionsHandlerTest {
     }
 
     private void init(String id) {
-        HttpAnswer answer = api.post(PRODUCERS, "{\"transactional_id\":\"" + id + "\"}");
-        assertThat(answer.status()).isEqualTo(200);
-        producerId = answer.json().path("producer_id").longValue();
+        ApiResponse response = api.post(PRODUCERS, "{\"transactional_id\":\"" + id + "\"}");
+        assertThat(response.status()).isEqualTo(200);
+        producerId = response.json().path("producer_id").longValue();
     }
 
     private void produce(String id, int partition, int epoch, int sequence) {
@@ -352,7 +352,7 @@ abstract class TransactionsHandlerTest {
         return api.post(TOPICS + "/orders/records", body).values().get(0);
     }
 
-    private HttpAnswer end(String id, int epoch, boolean committed) {
+    private ApiResponse end(String id, int epoch, boolean committed) {
         return api.post(
                 TRANSACTIONS + "/" + id + ":end",
                 "{\"producer_id\":%d,\"producer_epoch\":%d,\"committed\":%b}".formatted(producerId, epoch, committed));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
@@ -185,10 +185,10 @@ abstract class TypedFiltersTest {
     void wrongCompareIsRefusedWithAHint(String pairs, String hint) {
         produce("'type':'JSON'");
 
-        HttpAnswer answer = search("{'a':[{'compare':" + pairs + "}]}");
+        ApiResponse response = search("{'a':[{'compare':" + pairs + "}]}");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("message").asText()).contains(hint);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("message").asText()).contains(hint);
     }
 
     @ParameterizedTest
@@ -228,9 +228,9 @@ abstract class TypedFiltersTest {
     }
 
     private void assertAddsUp(String field, String names, String sum) {
-        HttpAnswer groups =
+        ApiResponse groups =
                 api.post(TOPIC + "/records:read", json("{'stats':{'group_by':['" + field + "'],'results':[]}}"));
-        HttpAnswer sums = api.post(TOPIC + "/records:read", json("{'stats':{'results':[{'sum':'" + field + "'}]}}"));
+        ApiResponse sums = api.post(TOPIC + "/records:read", json("{'stats':{'results':[{'sum':'" + field + "'}]}}"));
 
         assertThat(groups.json()
                         .path("rows")
@@ -263,21 +263,21 @@ abstract class TypedFiltersTest {
     private void produce(String type, String... values) {
         api.post(TOPICS, json("{'topic_name':'payments','partitions_count':1}"));
         for (String value : values) {
-            HttpAnswer answer = api.post(TOPIC + "/records", json("{'value':{" + type + ",'data':" + value + "}}"));
-            assertThat(answer.json().path("error_code").intValue())
-                    .as(answer.text())
+            ApiResponse response = api.post(TOPIC + "/records", json("{'value':{" + type + ",'data':" + value + "}}"));
+            assertThat(response.json().path("error_code").intValue())
+                    .as(response.text())
                     .isEqualTo(200);
         }
     }
 
-    private HttpAnswer search(String pattern) {
+    private ApiResponse search(String pattern) {
         return api.post(TOPIC + "/records:read", json("{'filters':[{'value':" + pattern + "}]}"));
     }
 
     private String read(String pattern) {
-        HttpAnswer answer = search(pattern);
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json()
+        ApiResponse response = search(pattern);
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json()
                 .path("data")
                 .valueStream()
                 .map(record -> record.path("offset").asText())
@@ -289,15 +289,15 @@ abstract class TypedFiltersTest {
     void valueIsUncomparedOnlyIfItAlsoMeansNoNumber(String field, int count) {
         producePeople();
 
-        HttpAnswer answer = api.post(
+        ApiResponse response = api.post(
                 TOPIC + "/records:read",
                 json("{'decimal_mark':'comma','filters':[{'value':{'" + field + "':[{'compare':['>',99999]}]}}]}"));
 
-        assertThat(answer.json().path("data")).hasToString("[]");
-        assertThat(answer.json().at("/uncompared/count").asInt()).isEqualTo(count);
+        assertThat(response.json().path("data")).hasToString("[]");
+        assertThat(response.json().at("/uncompared/count").asInt()).isEqualTo(count);
     }
 
-    private HttpAnswer subscribe(String pattern) {
+    private ApiResponse subscribe(String pattern) {
         return api.send(
                 "PUT",
                 TOPIC + "/subscriptions/billing",
@@ -307,12 +307,12 @@ abstract class TypedFiltersTest {
     }
 
     private String deliver(String pattern) {
-        HttpAnswer created = subscribe(pattern);
+        ApiResponse created = subscribe(pattern);
         assertThat(created.status()).as(created.text()).isEqualTo(201);
         StringJoiner offsets = new StringJoiner(" ");
         SubscriberInvoker function = (name, records) -> {
             records.forEach(record -> offsets.add(Long.toString(record.sourceOffset())));
-            return new SubscriberInvoker.Answer.Handled();
+            return new SubscriberInvoker.Response.Handled();
         };
         SubscriptionService subscriptions = api.tidemark().subscriptions();
         List<SubscriptionAndPartition> due = new ArrayList<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
@@ -84,7 +84,7 @@ abstract class TypedInputTest {
         "20260520, Write a date as 2026-05-20",
     })
     void numberThatIsProbablyNoMillisecondsIsRefused(long time, String message) {
-        List<InMemoryApiClient.HttpAnswer> answers = List.of(
+        List<InMemoryApiClient.ApiResponse> responses = List.of(
                 api.post(RECORDS, "{\"timestamp\":" + time + "}"),
                 api.get(PARTITION + "/records?from=" + time),
                 api.get(PARTITION + "/offset?offset_type=timestamp&timestamp=" + time),
@@ -93,9 +93,9 @@ abstract class TypedInputTest {
                         "{\"partitions\":[{\"topic_name\":\"orders\",\"partition_id\":0,\"timestamp\":" + time
                                 + "}]}"));
 
-        assertThat(answers).allSatisfy(answer -> {
-            assertThat(answer.json().path("error_code").asText()).startsWith("400");
-            assertThat(answer.json().path("message").asText()).contains(message);
+        assertThat(responses).allSatisfy(response -> {
+            assertThat(response.json().path("error_code").asText()).startsWith("400");
+            assertThat(response.json().path("message").asText()).contains(message);
         });
         assertThat(api.get(RECORDS).json().required("data")).isEmpty();
     }
@@ -157,8 +157,8 @@ abstract class TypedInputTest {
         List<JsonNode> reports = api.post(
                         RECORDS, "{\"timestamp\":\"2026-04-24T11:59:59Z\"} {\"timestamp\":\"2026-04-24T12:00:00Z\"}")
                 .values();
-        HttpAnswer entries = api.post(RECORDS + ":batch", "{\"entries\":[{\"id\":\"a\",\"timestamp\":5}]}");
-        HttpAnswer binary = api.sendBinary(
+        ApiResponse entries = api.post(RECORDS + ":batch", "{\"entries\":[{\"id\":\"a\",\"timestamp\":5}]}");
+        ApiResponse binary = api.sendBinary(
                 "POST", PARTITION + "/records", Map.of("content-type", "application/octet-stream"), batch);
 
         assertThat(List.of(reports.get(0), entries.json().at("/successes/0"), binary.json()))

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,19 +49,19 @@ abstract class ValueRouteTest {
     void bodyOfAnyTypeIsStoredByteForByte(String type) {
         byte[] body = randomBytes(1_000);
 
-        HttpAnswer answer = api.sendBinary("POST", VALUES, Map.of("content-type", type, "accept", "text/html"), body);
+        ApiResponse response = api.sendBinary("POST", VALUES, Map.of("content-type", type, "accept", "text/html"), body);
 
-        assertThat(valueOf(answer)).isEqualTo(body);
+        assertThat(valueOf(response)).isEqualTo(body);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "\uFEFF{ \"n\": 1.50, \"n\": \"ä\" }\r\n", "{}{}", "[1,2]", "{\"value\":"})
     void textIsOneValueAndIsNotParsed(String text) {
-        HttpAnswer answer = send(VALUES, Map.of(), text);
+        ApiResponse response = send(VALUES, Map.of(), text);
 
-        assertThat(valueOf(answer)).isEqualTo(text.getBytes(UTF_8));
-        assertThat(recordOf(answer).at("/key/data").isNull()).isTrue();
-        assertThat(recordOf(answer).path("timestamp").longValue()).isEqualTo(NOW.toEpochMilli());
+        assertThat(valueOf(response)).isEqualTo(text.getBytes(UTF_8));
+        assertThat(recordOf(response).at("/key/data").isNull()).isTrue();
+        assertThat(recordOf(response).path("timestamp").longValue()).isEqualTo(NOW.toEpochMilli());
         assertThat(recordCount()).isEqualTo(1);
     }
 
@@ -78,9 +78,9 @@ abstract class ValueRouteTest {
         Bytes large = Bytes.wrap(randomBytes(20_000));
         Bytes small = Bytes.utf8("tea");
 
-        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY), Bytes.utf8(padding));
+        ApiResponse response = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY), Bytes.utf8(padding));
 
-        assertThat(valueOf(answer))
+        assertThat(valueOf(response))
                 .isEqualTo(Bytes.concat(List.of(large, small)).toByteArray());
     }
 
@@ -119,10 +119,10 @@ abstract class ValueRouteTest {
     }
 
     @Test
-    void repeatedIdempotencyKeyStoresNothingAndReturnsTheFirstPlace() {
+    void repeatedIdempotencyKeyStoresNothingAndReturnsTheFirstPosition() {
         JsonNode first = send(VALUES, KEY, "tea").json();
 
-        HttpAnswer again = send(VALUES, KEY, "tea");
+        ApiResponse again = send(VALUES, KEY, "tea");
 
         assertThat(again.status()).isEqualTo(200);
         assertThat(again.json().path("repeated").booleanValue()).isTrue();
@@ -134,7 +134,7 @@ abstract class ValueRouteTest {
     void idempotencyKeyOfAnotherValueReturns422() {
         send(VALUES, KEY, "tea");
 
-        HttpAnswer other = send(VALUES, KEY, "milk");
+        ApiResponse other = send(VALUES, KEY, "milk");
 
         assertThat(other.status()).isEqualTo(422);
         assertThat(other.text()).contains("This record was not stored");
@@ -175,10 +175,10 @@ abstract class ValueRouteTest {
         "/orders/values?partition=1, 400, 'allowed are key, timestamp'"
     })
     void requestThatStoresNothingHasTheStatusOfItsError(String target, int status, String text) {
-        HttpAnswer answer = send(TOPICS + target, Map.of(), "tea");
+        ApiResponse response = send(TOPICS + target, Map.of(), "tea");
 
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.text()).contains(text);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.text()).contains(text);
         assertThat(recordCount()).isZero();
     }
 
@@ -210,22 +210,22 @@ abstract class ValueRouteTest {
     }
 
     private void assertRefusedWithAndWithoutKey(String body, int status, String text) {
-        for (HttpAnswer answer : new HttpAnswer[] {send(VALUES, Map.of(), body), send(VALUES, KEY, body)}) {
-            assertThat(answer.status()).isEqualTo(status);
-            assertThat(answer.text()).contains(text);
+        for (ApiResponse response : new ApiResponse[] {send(VALUES, Map.of(), body), send(VALUES, KEY, body)}) {
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.text()).contains(text);
         }
         assertThat(recordCount()).isZero();
     }
 
-    private HttpAnswer send(String target, Map<String, String> headers, String body) {
+    private ApiResponse send(String target, Map<String, String> headers, String body) {
         return api.send("POST", target, headers, body);
     }
 
-    private HttpAnswer sendZipped(byte[] body) throws IOException {
+    private ApiResponse sendZipped(byte[] body) throws IOException {
         return sendAsGzip(VALUES, zip(Bytes.wrap(body)));
     }
 
-    private HttpAnswer sendAsGzip(String target, Bytes... parts) {
+    private ApiResponse sendAsGzip(String target, Bytes... parts) {
         Map<String, String> headers = Map.of("content-type", "application/json", "content-encoding", "gzip");
         return api.sendBinary(
                 "POST", target, headers, Bytes.concat(List.of(parts)).toByteArray());
@@ -239,11 +239,11 @@ abstract class ValueRouteTest {
         return Bytes.wrap(zipped.toByteArray());
     }
 
-    private byte[] valueOf(HttpAnswer stored) {
+    private byte[] valueOf(ApiResponse stored) {
         return Base64.getDecoder().decode(recordOf(stored).at("/value/data").textValue());
     }
 
-    private JsonNode recordOf(HttpAnswer stored) {
+    private JsonNode recordOf(ApiResponse stored) {
         assertThat(stored.status()).as(stored.text()).isEqualTo(200);
         return api.get(ORDERS + "/partitions/" + stored.json().path("partition_id")
                         + "/records?value_format=binary&offset=" + stored.json().path("offset"))

@@ -389,7 +389,9 @@ final class Probes {
         return ApiCall.json("POST", topic.path() + path, body);
     }
 
-    /** Runs a call whose route has just worked. If the gateway refuses it, rights and functions are not the cause. */
+    /**
+     * Runs a call whose route has just worked. If the gateway refuses it, permissions and functions are not the cause.
+     */
     private static void onWorkingRoute(Runnable call) {
         try {
             call.run();

@@ -9,7 +9,7 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
-import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.HttpTransport.Response;
 import io.tidemark.client.transport.LineWriter;
 import io.tidemark.client.transport.Problem;
 import io.tidemark.client.transport.Proxies;
@@ -147,7 +147,7 @@ public final class ApiClient implements Cluster {
     private String findCluster() {
         try {
             List<ClusterData> clusters = parse(
-                            send(base + CLUSTERS, ApiCall.get(""), Answer::isSuccess), ClusterList.class)
+                            send(base + CLUSTERS, ApiCall.get(""), Response::isSuccess), ClusterList.class)
                     .data();
             String id =
                     clusters.stream().findFirst().map(ClusterData::clusterId).orElseThrow(this::strangeAnswer);
@@ -181,7 +181,7 @@ public final class ApiClient implements Cluster {
 
     /** Returns the body of the answer. */
     public byte[] bytes(ApiCall call) {
-        return send(prefix, call, Answer::isSuccess);
+        return send(prefix, call, Response::isSuccess);
     }
 
     /**
@@ -190,7 +190,7 @@ public final class ApiClient implements Cluster {
      * @param lines the number of records, or 0 for the route with lists
      */
     public byte[] reports(ApiCall write, int lines) {
-        return send(prefix, write, answer -> answer.isSuccess() || answer.hasReports(lines));
+        return send(prefix, write, response -> response.isSuccess() || response.hasReports(lines));
     }
 
     @Override
@@ -226,15 +226,15 @@ public final class ApiClient implements Cluster {
 
     /** Sends a call once, with a path from the root. Returns the answer, also an error of Tidemark other than 401. */
     public ApiReply relay(ApiCall call) {
-        Answer answer = answerOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME), /* mayHaveApplied= */ true);
-        if (!answer.isSuccess()) {
-            ApiRefusal refusal = refusal(root, call, answer, /* mayHaveApplied= */ false);
-            if (answer.status() == 401 || refusal.isFromGateway()) {
+        Response response = responseOf(retrier.sendOnce(request(root, call), ATTEMPT_TIME), /* mayHaveApplied= */ true);
+        if (!response.isSuccess()) {
+            ApiRefusal refusal = refusal(root, call, response, /* mayHaveApplied= */ false);
+            if (response.status() == 401 || refusal.isFromGateway()) {
                 throw refusal;
             }
         }
-        return ApiReply.json(answer.status(), Bytes.wrap(answer.body()))
-                .with(answer.user().map(name -> Map.of("tidemark-user", name)).orElse(Map.of()));
+        return ApiReply.json(response.status(), Bytes.wrap(response.body()))
+                .with(response.user().map(name -> Map.of("tidemark-user", name)).orElse(Map.of()));
     }
 
     /** Returns the response, or empty if its status is 404. */
@@ -326,12 +326,12 @@ public final class ApiClient implements Cluster {
         }
     }
 
-    private byte[] send(String prefix, ApiCall call, Predicate<Answer> isResult) {
+    private byte[] send(String prefix, ApiCall call, Predicate<Response> isResult) {
         Outcome outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
         boolean mayHaveApplied = outcome.mayHaveApplied();
         // A quota can ask for more time or attempts than an outage gets. The attempt has had no effect.
-        while (outcome.answer().filter(this::isOverQuota).isPresent()) {
-            Answer refused = outcome.answer().orElseThrow();
+        while (outcome.response().filter(this::isOverQuota).isPresent()) {
+            Response refused = outcome.response().orElseThrow();
             if (!hasWaitedForQuota.getAndSet(true)) {
                 System.err.println("tidemark: waiting. "
                         + Terminal.safe(ProblemData.in(errorIn(refused.body())).message()));
@@ -340,19 +340,19 @@ public final class ApiClient implements Cluster {
             outcome = retrier.send(request(prefix, call), maxTime, this::isOverQuota);
             mayHaveApplied |= outcome.mayHaveApplied();
         }
-        Answer answer = answerOf(outcome, mayHaveApplied);
-        if (isResult.test(answer)) {
-            return answer.body();
+        Response response = responseOf(outcome, mayHaveApplied);
+        if (isResult.test(response)) {
+            return response.body();
         }
         boolean isOutage = outcome.isTemporary() && (call.isRepeatable() || !outcome.mayHaveApplied());
-        ApiRefusal refusal = refusal(prefix, call, answer, mayHaveApplied);
+        ApiRefusal refusal = refusal(prefix, call, response, mayHaveApplied);
         throw isOutage ? new ApiOutage(refusal) : refusal;
     }
 
-    private boolean isOverQuota(Answer answer) {
-        return answer.status() == 429
-                && !answer.retryAfter().isZero()
-                && ProblemData.in(errorIn(answer.body())).errorCode() == OVER_QUOTA;
+    private boolean isOverQuota(Response response) {
+        return response.status() == 429
+                && !response.retryAfter().isZero()
+                && ProblemData.in(errorIn(response.body())).errorCode() == OVER_QUOTA;
     }
 
     private static Request request(String prefix, ApiCall call) {
@@ -365,7 +365,7 @@ public final class ApiClient implements Cluster {
                 call.isRepeatable());
     }
 
-    private Answer answerOf(Outcome outcome, boolean mayHaveApplied) {
+    private Response responseOf(Outcome outcome, boolean mayHaveApplied) {
         if (outcome.isTemporary()) {
             requireNoInterrupt();
         }
@@ -375,7 +375,7 @@ public final class ApiClient implements Cluster {
                 case Exception other -> new CommandFailure(String.valueOf(other.getMessage()));
             };
         }
-        return outcome.answer().orElseThrow();
+        return outcome.response().orElseThrow();
     }
 
     private static void requireNoInterrupt() {
@@ -384,22 +384,22 @@ public final class ApiClient implements Cluster {
         }
     }
 
-    private ApiRefusal refusal(String prefix, ApiCall call, Answer answer, boolean mayHaveApplied) {
-        int status = answer.status();
-        JsonNode error = errorIn(answer.body());
+    private ApiRefusal refusal(String prefix, ApiCall call, Response response, boolean mayHaveApplied) {
+        int status = response.status();
+        JsonNode error = errorIn(response.body());
         ProblemData problem = ProblemData.in(error);
         // The errors of a gateway also have a message.
         String message = error.path("message").asText("");
         if (problem.errorCode() == 0) {
             message = base + " responded with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
-                    + (status == 403 ? " It rejected " + routeOf(prefix, call) + "." : "") + gatewayAdvice(answer);
+                    + (status == 403 ? " It rejected " + routeOf(prefix, call) + "." : "") + gatewayAdvice(response);
         }
         if (status == 401 && (problem.errorCode() != 0 || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
-                answer,
+                response,
                 problem,
                 message,
                 mayHaveApplied || status >= 500,
@@ -411,14 +411,14 @@ public final class ApiClient implements Cluster {
         return call.method() + " " + URI.create(prefix + call.path()).getRawPath();
     }
 
-    private String gatewayAdvice(Answer answer) {
-        if (answer.status() == 407) {
+    private String gatewayAdvice(Response response) {
+        if (response.status() == 407) {
             return " " + HttpTransport.PROXY_LOGIN_ADVICE;
         }
-        if ((answer.status() != 401 && answer.status() != 403) || peer == Peer.OTHER_REGISTRY) {
+        if ((response.status() != 401 && response.status() != 403) || peer == Peer.OTHER_REGISTRY) {
             return "";
         }
-        return answer.blamesClock()
+        return response.blamesClock()
                 ? " " + HttpTransport.CLOCK_ADVICE
                 : " Check the permissions of your AWS credentials, or the token in TIDEMARK_TOKEN."
                         + " A custom domain needs --sign.";

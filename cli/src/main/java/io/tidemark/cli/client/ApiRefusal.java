@@ -1,6 +1,6 @@
 package io.tidemark.cli.client;
 
-import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.HttpTransport.Response;
 import io.tidemark.common.ErrorName;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.wire.ProblemData;
@@ -21,16 +21,16 @@ public final class ApiRefusal extends CommandFailure {
     private final transient ProblemData body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(Answer answer, ProblemData body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
+    ApiRefusal(Response response, ProblemData body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
         this.mayHaveApplied = mayHaveApplied;
-        this.status = answer.status();
-        this.blamesClock = answer.blamesClock() && body.errorCode() == 0;
+        this.status = response.status();
+        this.blamesClock = response.blamesClock() && body.errorCode() == 0;
         this.body = body;
     }
 
-    /** A user with rights for some names is denied a mistyped one, whether it exists or not. */
+    /** A user with permissions for some names is denied a mistyped one, whether it exists or not. */
     @Override
     public String hint() {
         if (refusesUnknownField()) {

@@ -29,7 +29,7 @@ public final class Confirmation {
     }
 
     /** Asks on a terminal. A script fails at once, and its input is not read. */
-    public void requireConsent(String risk, String question) {
+    public void requireConfirmation(String risk, String question) {
         if (!yes && !Terminal.givesInput()) {
             throw new CommandFailure(risk + " Nothing was changed. A script needs --yes.");
         }

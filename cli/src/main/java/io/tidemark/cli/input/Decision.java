@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
 /**
- * What the first lines of a feed have settled. Its later lines and files are read the same way, and a doubt about them
- * is only a warning. A file that is read without a doubt must give the same records with its own decision.
+ * What the first lines of a followed log have settled. Its later lines and files are read the same way, and a doubt
+ * about them is only a warning. A file that is read without a doubt must give the same records with its own decision.
  *
  * @param hasZones whether most times of a log have a zone
  * @param hasDatesAlone whether a record has a date without a time of day

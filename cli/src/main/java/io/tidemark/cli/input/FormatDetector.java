@@ -102,7 +102,7 @@ final class FormatDetector {
                         .filter(ExportedRecord::isOne)
                         .isPresent()
                 || new LogLayout("", options, spellings, true)
-                        .places()
+                        .timeFinder()
                         .find(object)
                         .isPresent();
     }
@@ -119,7 +119,7 @@ final class FormatDetector {
                 .orElse("");
         if (log.timedLines().contains(first)
                 || TimeAdvice.resemblesDate(first, 0)
-                || Logfmt.isEntry(first)
+                || LogfmtPair.isEntry(first)
                 || log.timedLines().stream().anyMatch(FormatDetector::isJsonLine)
                 || TableShape.of(beginning, InputFormat.CSV).columns() <= 1) {
             return true;
@@ -132,7 +132,7 @@ final class FormatDetector {
                 || log.lines().stream()
                         .skip(shape.titleRows())
                         .limit(1)
-                        .anyMatch(header -> log.places().find(header).isPresent())
+                        .anyMatch(header -> log.timeFinder().find(header).isPresent())
                 || log.timedLines().stream().allMatch(MILLIS_AFTER_COMMA.asPredicate());
     }
 

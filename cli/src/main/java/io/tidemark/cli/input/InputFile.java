@@ -24,7 +24,7 @@ public final class InputFile {
     private final Reading reading;
     private final InputSummary summary;
     private final Pass firstPass;
-    private final Optional<KeptRecords> kept;
+    private final Optional<SpooledRecords> kept;
 
     private record Source(
             FileBytes file,
@@ -72,7 +72,7 @@ public final class InputFile {
             BadRows badRows = new BadRows(options);
             Release012Lines oldLines = new Release012Lines(options);
             TimeParser times = new TimeParser(options, source.clock(), reading, source.above(), badRows, oldLines);
-            // In a feed, a doubt joins a line of a log to its record. So each pass must raise it.
+            // In a followed log, a doubt joins a line of a log to its record. So each pass must raise it.
             TimeAndKeyFields fields = new TimeAndKeyFields(
                     options,
                     times,
@@ -98,7 +98,7 @@ public final class InputFile {
         }
     }
 
-    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass, Optional<KeptRecords> kept) {
+    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass, Optional<SpooledRecords> kept) {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
@@ -305,8 +305,8 @@ public final class InputFile {
      */
     public void follow(
             Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
-        InputOptions ofFeed = source.options().keeping(decision());
-        Pass pass = Pass.of(source, ofFeed, reading, true);
+        InputOptions asFollowed = source.options().keeping(decision());
+        Pass pass = Pass.of(source, asFollowed, reading, true);
         pass.badRows().announceAfter(firstPass.badRows(), skippedRows);
         RecordParser parser = pass.parser();
         InputStream bytes = source.file().follow(() -> {
@@ -314,7 +314,7 @@ public final class InputFile {
             awaitMore.accept(parser.openRecord());
         });
         try {
-            parse(ofFeed, bytes, parser, record -> {
+            parse(asFollowed, bytes, parser, record -> {
                 requireSettledOrder(pass);
                 action.accept(record);
             });
@@ -366,8 +366,8 @@ public final class InputFile {
 
     private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
-        KeptRecords.Writer kept =
-                new KeptRecords.Writer(source.spool(), source.file().size());
+        SpooledRecords.Writer kept =
+                new SpooledRecords.Writer(source.spool(), source.file().size());
         Consumer<InputRecord> takers = builder.andThen(kept).andThen(source.progress());
         parse(source.options(), source.file().open(), pass.parser(), takers);
         Reading reading = pass.times().finish();

@@ -19,7 +19,7 @@ public final class InputOptions implements Cloneable {
         LATER
     }
 
-    /** What a line of a log is, if its time has another place or spelling than those of the file. */
+    /** What a line of a log is, if its time has another position or spelling than those of the file. */
     enum OtherTimes {
         JOIN,
         SPLIT
@@ -259,8 +259,11 @@ public final class InputOptions implements Cloneable {
         return skipsBad;
     }
 
-    /** A feed cannot wait for later lines to confirm a date alone, or to show the order of its day and month. */
-    boolean isNewToFeed(WrittenTime time) {
+    /**
+     * {@code load --follow} cannot wait for later lines to confirm a date alone, or to show the order of its day and
+     * month.
+     */
+    boolean isNewToFollower(WrittenTime time) {
         if (decision.isEmpty() || otherTimes.isPresent() || !(time instanceof WrittenTime.Calendar date)) {
             return false;
         }

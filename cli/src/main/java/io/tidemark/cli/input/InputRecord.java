@@ -39,11 +39,11 @@ public record InputRecord(
 
     /** Returns a text that is equal if an export has the same record twice. */
     public String exportedIdentity() {
-        return exportedPlace() + "/" + record.hashCode();
+        return exportedPosition() + "/" + record.hashCode();
     }
 
     /** Returns its partition and offset in the source, or an empty text. Notes store hashes of this. */
-    public String exportedPlace() {
+    public String exportedPosition() {
         return exportedOffset.isEmpty() ? "" : exportedPartition.orElse(-1) + "/" + exportedOffset.getAsLong();
     }
 

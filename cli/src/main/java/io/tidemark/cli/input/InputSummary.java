@@ -54,7 +54,7 @@ public record InputSummary(
     }
 
     /** Returns whether each record names its partition and its offset. */
-    public boolean hasPlaces() {
+    public boolean hasPositions() {
         LongStream counts = offsets.values().stream().mapToLong(LongSummaryStatistics::getCount);
         return lineWithoutPartition.isEmpty() && counts.sum() == records;
     }

@@ -1,7 +1,7 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.cli.input.LinePlaces.Found;
-import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.LineTimeFinder.Found;
+import io.tidemark.cli.input.LineTimeFinder.Position;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Form;
 import java.util.Comparator;
@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What the first lines of a log show: its header, and the place and spelling of its times.
+ * What the first lines of a log show: its header, and the position and spelling of its times.
  *
  * <p>Where it can, it goes by the first line with a time. So a log keeps its layout when it grows.
  */
@@ -26,25 +26,25 @@ final class LogLayout {
             Pattern.compile("2 (?:\\d+|unknown) eni-\\w+ (?:\\S+ ){7}\\d{10} \\d{10} \\S+ \\S+");
     private static final int FLOW_LOG_START_COLUMN = 10;
 
-    /** The place and spelling of a time. */
-    record Style(Place place, Form form, boolean hasTimeOfDay, boolean hasZone) {
+    /** The position and spelling of a time. */
+    record Style(Position position, Form form, boolean hasTimeOfDay, boolean hasZone) {
         static Style of(Found found) {
             WrittenTime time = found.time();
             boolean hasZone =
                     time instanceof Calendar calendar && calendar.zone().isPresent();
-            return new Style(found.place(), time.form(), time.hasTimeOfDay(), hasZone);
+            return new Style(found.position(), time.form(), time.hasTimeOfDay(), hasZone);
         }
 
-        /** Returns whether a time in this place is seldom a part of a message. */
-        boolean isUsualPlace() {
-            return switch (place) {
+        /** Returns whether a time in this position is seldom a part of a message. */
+        boolean isUsualPosition() {
+            return switch (position) {
                 case AFTER_WORD, AFTER_LABEL, AFTER_SERVICE, JSON, OTHER_JSON_FIELD -> false;
                 case START, AFTER_TAGS, ACCESS_LOG, LOGFMT, STATED -> true;
             };
         }
 
         boolean isAfterOneWord() {
-            return place == Place.AFTER_TAGS || place == Place.AFTER_WORD || place == Place.AFTER_LABEL;
+            return position == Position.AFTER_TAGS || position == Position.AFTER_WORD || position == Position.AFTER_LABEL;
         }
 
         boolean hasFormOf(Style other) {
@@ -54,7 +54,7 @@ final class LogLayout {
 
     private final List<String> lines;
     private final Optional<String> flowLogHeader;
-    private final LinePlaces places;
+    private final LineTimeFinder timeFinder;
     private final boolean hashMarksHeader;
     private final List<String> timedLines;
     private final boolean trustsFirstEntry;
@@ -64,7 +64,7 @@ final class LogLayout {
         this.trustsFirstEntry = options.trustsFirstEntry;
         this.lines = beginning
                 .lines()
-                .map(line -> LinePlaces.visible(line, options))
+                .map(line -> LineTimeFinder.visible(line, options))
                 .filter(line -> !line.isBlank())
                 .limit(SAMPLE_LINES)
                 .toList();
@@ -72,19 +72,19 @@ final class LogLayout {
                 .limit(1)
                 .filter(FLOW_LOG_HEADER.asMatchPredicate())
                 .findFirst();
-        this.places = new LinePlaces(options, spellings, statedColumn(), isLog);
+        this.timeFinder = new LineTimeFinder(options, spellings, statedColumn(), isLog);
         List<String> timed = lines.stream()
                 .filter(line -> !W3C_HEADER.matcher(line).matches()
                         && !HTTP_HEADER.matcher(line).lookingAt()
-                        && places.find(line).isPresent())
+                        && timeFinder.find(line).isPresent())
                 .toList();
         List<String> rows = timed.stream().filter(line -> !line.startsWith("#")).toList();
         this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);
         List<String> all = hashMarksHeader ? rows : timed;
         List<String> settled = all.stream()
-                .filter(line -> canBeginRecord(places.find(line).orElseThrow().time(), options))
+                .filter(line -> canBeginRecord(timeFinder.find(line).orElseThrow().time(), options))
                 .toList();
-        this.timedLines = settled.stream().anyMatch(line -> style(line).place() != Place.AFTER_LABEL) ? settled : all;
+        this.timedLines = settled.stream().anyMatch(line -> style(line).position() != Position.AFTER_LABEL) ? settled : all;
     }
 
     /** A later file of a followed log can begin with a quoted line whose time the options cannot read. */
@@ -92,7 +92,7 @@ final class LogLayout {
         boolean lacksYear = time instanceof Calendar date
                 && date.year() == Calendar.NO_YEAR
                 && options.start().isEmpty();
-        return !options.isNewToFeed(time) && !(options.isSettledLog() && lacksYear);
+        return !options.isNewToFollower(time) && !(options.isSettledLog() && lacksYear);
     }
 
     /** Lines with # and a time can be the records themselves, as in MySQL's log of slow queries. */
@@ -105,7 +105,7 @@ final class LogLayout {
                 && timed.stream().filter(line -> line.startsWith("#")).allMatch(top::contains);
         return (!areOnlyAtTop || options.timeRegex.isPresent())
                 && timedWithoutHash.size() * 2 < timed.size()
-                && timedWithoutHash.stream().noneMatch(line -> style(line).isUsualPlace());
+                && timedWithoutHash.stream().noneMatch(line -> style(line).isUsualPosition());
     }
 
     private Optional<Integer> statedColumn() {
@@ -116,7 +116,7 @@ final class LogLayout {
         if (lines.stream().limit(1).anyMatch(FLOW_LOG_ROW.asMatchPredicate())) {
             return Optional.of(FLOW_LOG_START_COLUMN);
         }
-        // The first two columns are usual places.
+        // The first two columns are usual positions.
         return w3cDateColumn().filter(column -> column > 1);
     }
 
@@ -133,8 +133,8 @@ final class LogLayout {
         return lines.stream().takeWhile(line -> line.startsWith("#")).toList();
     }
 
-    LinePlaces places() {
-        return places;
+    LineTimeFinder timeFinder() {
+        return timeFinder;
     }
 
     /** Returns the first lines that are not blank. */
@@ -142,7 +142,9 @@ final class LogLayout {
         return lines;
     }
 
-    /** Returns those of the first lines that have a time. In a feed, the kinds that it has settled count more. */
+    /**
+     * Returns those of the first lines that have a time. In a followed log, the kinds that it has settled count more.
+     */
     List<String> timedLines() {
         return timedLines;
     }
@@ -160,7 +162,7 @@ final class LogLayout {
     boolean hasZones() {
         List<Style> styles = timedLines.stream()
                 .map(this::style)
-                .filter(style -> style.hasTimeOfDay() && style.place() != Place.OTHER_JSON_FIELD)
+                .filter(style -> style.hasTimeOfDay() && style.position() != Position.OTHER_JSON_FIELD)
                 .toList();
         return styles.isEmpty() || styles.stream().filter(Style::hasZone).count() * 2 > styles.size();
     }
@@ -174,27 +176,27 @@ final class LogLayout {
             return true;
         }
         if (isBeforeRecords) {
-            return hashMarksHeader || places.find(line).isEmpty();
+            return hashMarksHeader || timeFinder.find(line).isEmpty();
         }
         // Other lines with # can be a part of a record, such as a stack trace of PHP.
         return hashMarksHeader
                 && lines.get(0).startsWith("#")
-                && (ZEEK_HEADER.matcher(line).matches() || places.find(line).isPresent());
+                && (ZEEK_HEADER.matcher(line).matches() || timeFinder.find(line).isPresent());
     }
 
-    /** Returns the first time that has the place and spelling of the file. A time in a banner does not. */
+    /** Returns the first time that has the position and spelling of the file. A time in a banner does not. */
     Optional<Found> typicalTime() {
-        return trustsFirstEntry && beginsWithJsonEntry() ? places.find(timedLines.getFirst()) : likeliestTime();
+        return trustsFirstEntry && beginsWithJsonEntry() ? timeFinder.find(timedLines.getFirst()) : likeliestTime();
     }
 
     /** Returns whether {@link InputOptions#trustsFirstEntry} matters. */
     boolean isAmbiguous() {
-        return beginsWithJsonEntry() && likeliestTime().orElseThrow().place() != Place.JSON;
+        return beginsWithJsonEntry() && likeliestTime().orElseThrow().position() != Position.JSON;
     }
 
     private boolean beginsWithJsonEntry() {
         return !timedLines.isEmpty()
-                && style(timedLines.getFirst()).place() == Place.JSON
+                && style(timedLines.getFirst()).position() == Position.JSON
                 && RecordStarts.isJsonEntry(timedLines.getFirst());
     }
 
@@ -203,28 +205,28 @@ final class LogLayout {
         if (styles.isEmpty()) {
             return Optional.empty();
         }
-        Style typical = styles.get(0).isUsualPlace() && styles.get(0).hasTimeOfDay()
+        Style typical = styles.get(0).isUsualPosition() && styles.get(0).hasTimeOfDay()
                 ? styles.get(0)
                 : styles.stream()
                         .distinct()
                         .max(Comparator.comparingDouble(style -> weight(style, styles)))
                         .orElseThrow();
-        return places.find(timedLines.get(styles.indexOf(typical)));
+        return timeFinder.find(timedLines.get(styles.indexOf(typical)));
     }
 
-    /** A record can mention several times, so a time in an unusual place counts less. */
+    /** A record can mention several times, so a time in an unusual position counts less. */
     private static double weight(Style style, List<Style> styles) {
         double count = styles.stream().filter(style::equals).count();
         boolean isFirst = style.equals(styles.get(0));
         return count
-                * (style.isUsualPlace() ? 2 : 1)
+                * (style.isUsualPosition() ? 2 : 1)
                 * (style.hasTimeOfDay() ? 2 : 1)
-                * ((style.place() == Place.AFTER_LABEL || style.place() == Place.OTHER_JSON_FIELD) && !isFirst
+                * ((style.position() == Position.AFTER_LABEL || style.position() == Position.OTHER_JSON_FIELD) && !isFirst
                         ? 0.1
                         : 1);
     }
 
     private Style style(String line) {
-        return Style.of(places.find(line).orElseThrow());
+        return Style.of(timeFinder.find(line).orElseThrow());
     }
 }

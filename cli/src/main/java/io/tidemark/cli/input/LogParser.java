@@ -1,8 +1,8 @@
 package io.tidemark.cli.input;
 
 import io.tidemark.cli.input.InputException.BadRow;
-import io.tidemark.cli.input.LinePlaces.Found;
-import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.LineTimeFinder.Found;
+import io.tidemark.cli.input.LineTimeFinder.Position;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.NewRecord;
@@ -112,7 +112,7 @@ final class LogParser implements RecordParser {
         for (String next = lines.readLine(); next != null; next = lines.readLine()) {
             number++;
             next = badRows.decoded(number, badRows.unmarked(next));
-            String line = LinePlaces.visible(next, options);
+            String line = LineTimeFinder.visible(next, options);
             endsInsideTime = starts.endsInsideTime(line);
             if (!next.isBlank()) {
                 take(number, next, line, records);
@@ -152,17 +152,17 @@ final class LogParser implements RecordParser {
 
     /** Takes a line that is not blank, after {@link #beginTextBelow}. */
     void takeText(long number, String raw, Consumer<InputRecord> records) {
-        take(number, raw, LinePlaces.visible(raw, options), records);
+        take(number, raw, LineTimeFinder.visible(raw, options), records);
     }
 
     private void requireOneTimeKey() {
         if (options.time.isEmpty()
                 && layout.typicalTime()
-                        .filter(time -> time.place() == Place.LOGFMT)
+                        .filter(time -> time.position() == Position.LOGFMT)
                         .isPresent()) {
             String line = layout.timedLines().get(0);
-            String key = layout.places().timeKey(line, "").orElse("");
-            layout.places()
+            String key = layout.timeFinder().timeKey(line, "").orElse("");
+            layout.timeFinder()
                     .timeKey(line, key)
                     .ifPresent(other -> badRows.doubt(new InputException.TwoTimes(1, key, other)));
         }
@@ -236,7 +236,7 @@ final class LogParser implements RecordParser {
         if (line.isBlank()) {
             return Optional.empty();
         }
-        Optional<Found> found = layout.places().find(line);
+        Optional<Found> found = layout.timeFinder().find(line);
         if (found.isEmpty()) {
             starts.requireNoTime(number, line);
             return Optional.empty();
@@ -245,9 +245,9 @@ final class LogParser implements RecordParser {
             // The JSON line above gives a better time than a guess, and one that later lines cannot change.
             return Optional.empty();
         }
-        Place place = found.get().place();
-        hasObjects |= place.isInObject() || (options.time.isPresent() && place != Place.LOGFMT);
-        hasSeenField |= place.isInObject() || place == Place.LOGFMT || options.timeRegex.isPresent();
+        Position position = found.get().position();
+        hasObjects |= position.isInObject() || (options.time.isPresent() && position != Position.LOGFMT);
+        hasSeenField |= position.isInObject() || position == Position.LOGFMT || options.timeRegex.isPresent();
         Found time = found.get();
         if (!starts.beginsRecord(number, line, time)) {
             return Optional.empty();
@@ -260,13 +260,13 @@ final class LogParser implements RecordParser {
 
     /** A time that is not a whole field, as in a line that is cut off, stays as it was found. */
     private Found chosen(long number, String line, Found found) {
-        if (!found.place().isInObject()) {
+        if (!found.position().isInObject()) {
             return found;
         }
-        return layout.places()
+        return layout.timeFinder()
                 .fields(line)
                 .filter(all -> all.containsValue(found.time().text()))
-                .map(all -> new Found(found.place(), found.start(), found.end(), fields.timeInLog(number, all)))
+                .map(all -> new Found(found.position(), found.start(), found.end(), fields.timeInLog(number, all)))
                 .orElse(found);
     }
 
@@ -284,7 +284,7 @@ final class LogParser implements RecordParser {
         unclearTimes = 0;
         isInBadRow = false;
         key = fields.key(
-                name -> layout.places().fields(line).map(all -> all.get(name)).or(() -> Logfmt.value(line, name)));
+                name -> layout.timeFinder().fields(line).map(all -> all.get(name)).or(() -> LogfmtPair.value(line, name)));
     }
 
     private void join(long number, String line, Consumer<InputRecord> records) {
@@ -294,7 +294,7 @@ final class LogParser implements RecordParser {
         }
         if (timeLine == 0 && bannerLines == 0) {
             bannerStart = number;
-            firstOfBanner = LinePlaces.visible(line, options);
+            firstOfBanner = LineTimeFinder.visible(line, options);
         }
         long first = timeLine == 0 ? bannerStart : timeLine;
         if (number - first > MAX_JOINED_LINES && lastLine - first <= MAX_JOINED_LINES) {

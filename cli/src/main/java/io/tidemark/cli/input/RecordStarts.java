@@ -2,8 +2,8 @@ package io.tidemark.cli.input;
 
 import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.cli.input.InputOptions.OtherTimes;
-import io.tidemark.cli.input.LinePlaces.Found;
-import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.LineTimeFinder.Found;
+import io.tidemark.cli.input.LineTimeFinder.Position;
 import io.tidemark.cli.input.LogLayout.Style;
 import io.tidemark.cli.input.WrittenTime.Form;
 import java.time.Duration;
@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 /**
  * Decides which lines of a log begin a record. Used for one pass.
  *
- * <p>A file has one place and one spelling for its times, and another time is a part of a message. But two programs can
- * write to one file. So such a line begins a record if it looks like an entry of a log and fits the times of the file,
- * or if it continues the times around it. What is in between is a doubt.
+ * <p>A file has one position and one spelling for its times, and another time is a part of a message. But two programs
+ * can write to one file. So such a line begins a record if it looks like an entry of a log and fits the times of the
+ * file, or if it continues the times around it. What is in between is a doubt.
  */
 final class RecordStarts {
     private static final String JOIN = " If such a line is part of the previous record, pass --other-times join.";
@@ -35,7 +35,7 @@ final class RecordStarts {
     private static final Pattern HEX_ID = Pattern.compile("\\b(?=[\\d-]{0,40}[a-f])[\\da-f-]{16,}+\\b");
     private static final Pattern PROGRAM = Pattern.compile("\\p{L}*+[\\d._:/-]\\S");
     private static final Pattern MESSAGE =
-            Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LinePlaces.LEVEL + ")|\\h).*?\\p{L}");
+            Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LineTimeFinder.LEVEL + ")|\\h).*?\\p{L}");
     private static final Pattern JSON_ENTRY = Pattern.compile("\"(?:msg|message|level|severity)\": ?");
     private static final int MAX_CHARS_BEFORE_CLOCK = 100;
 
@@ -53,7 +53,7 @@ final class RecordStarts {
     private final InputOptions options;
     private final TimeParser times;
     private final BadRows badRows;
-    private final LinePlaces places;
+    private final LineTimeFinder timeFinder;
     private final String firstTimedLine;
     private final Matcher clock = CLOCK.matcher("");
     private Optional<Found> typical;
@@ -88,7 +88,7 @@ final class RecordStarts {
         this.badRows = badRows;
         this.options = options;
         this.times = times;
-        this.places = layout.places();
+        this.timeFinder = layout.timeFinder();
         this.firstTimedLine = layout.timedLines().stream().findFirst().orElse("");
         this.typical = layout.typicalTime();
         this.style = typical.map(Style::of);
@@ -99,15 +99,15 @@ final class RecordStarts {
         Style other = Style.of(found);
         if (style.isEmpty()) {
             // The first lines had no time that can be that of a record.
-            if (found.place() == Place.AFTER_LABEL) {
+            if (found.position() == Position.AFTER_LABEL) {
                 return false;
             }
             typical = Optional.of(found);
             style = Optional.of(other);
         }
         boolean isNamed = options.time.isPresent()
-                && (other.place() == Place.JSON
-                        || (other.place() == Place.LOGFMT && style.get().place() != Place.LOGFMT));
+                && (other.position() == Position.JSON
+                        || (other.position() == Position.LOGFMT && style.get().position() != Position.LOGFMT));
         if (isNamed || (isSame(style.get(), other) && !isRowOfMessage(line, found))) {
             verdict = Verdict.BEGINS_RECORD;
             return true;
@@ -117,43 +117,43 @@ final class RecordStarts {
                 .orElseGet(() -> isSame(style.orElseThrow(), other)
                         ? Verdict.CONTINUES_RECORD
                         : judge(style.get(), number, line, found));
-        if (verdict != Verdict.CONTINUES_RECORD && options.isNewToFeed(found.time())) {
+        if (verdict != Verdict.CONTINUES_RECORD && options.isNewToFollower(found.time())) {
             throw new InputException(
                     number,
                     InputException.quote(line) + " has a date format that no earlier record has."
                             + " If such a line starts a record, pass --other-times split.");
         }
         if (verdict == Verdict.DOUBT) {
-            throw doubt(new Line(number, line, other.hasZone() && !other.place().isInObject()));
+            throw doubt(new Line(number, line, other.hasZone() && !other.position().isInObject()));
         }
         if (verdict == Verdict.CONTINUES_RECORD) {
             if (joinedOthers == 0) {
                 firstJoinedOther = number;
             }
             joinedOthers++;
-            if (found.place() != Place.AFTER_LABEL) {
+            if (found.position() != Position.AFTER_LABEL) {
                 noteSuspect(number, line);
             }
         }
         return verdict != Verdict.CONTINUES_RECORD;
     }
 
-    /** Returns whether the line has a time in the place and spelling of the file. */
+    /** Returns whether the line has a time in the position and spelling of the file. */
     boolean hasUsualStyle(String line) {
-        Optional<Style> own = places.find(line).map(Style::of);
+        Optional<Style> own = timeFinder.find(line).map(Style::of);
         return own.isPresent() && style.isPresent() && isSame(style.get(), own.get());
     }
 
     /** Returns whether the records of the file are mostly JSON lines. */
     boolean hasStyleOfObjects() {
-        return style.filter(file -> file.place().isInObject()).isPresent();
+        return style.filter(file -> file.position().isInObject()).isPresent();
     }
 
     /** Returns whether the line begins with a bare, unrelated time, while the records have theirs in brackets. */
     private boolean isRowOfMessage(String line, Found found) {
         return found.start() == 0
                 && recordLine.startsWith("[")
-                && found.place() == Place.START
+                && found.position() == Position.START
                 && !looksLikeEntry(line, found)
                 && times.estimate(found.time(), recordMs)
                         .filter(timeMs -> timeMs < minMs - UNRELATED_MS)
@@ -162,11 +162,11 @@ final class RecordStarts {
 
     /** A level is a word too. And any word can stand in the place of a label, such as the name of a program. */
     private boolean isSame(Style file, Style line) {
-        boolean isSamePlace = line.place() == file.place()
-                || (file.place() == Place.AFTER_WORD && line.place() == Place.AFTER_TAGS)
-                || (file.place() == Place.AFTER_LABEL && line.isAfterOneWord());
-        return line.place() == Place.STATED
-                || (isSamePlace
+        boolean isSamePosition = line.position() == file.position()
+                || (file.position() == Position.AFTER_WORD && line.position() == Position.AFTER_TAGS)
+                || (file.position() == Position.AFTER_LABEL && line.isAfterOneWord());
+        return line.position() == Position.STATED
+                || (isSamePosition
                         && line.hasFormOf(file)
                         && (line.hasZone() == file.hasZone() || options.ignoresBesideTime));
     }
@@ -175,13 +175,13 @@ final class RecordStarts {
     private Verdict judge(Style file, long number, String line, Found found) {
         Style other = Style.of(found);
         boolean isEntry = looksLikeEntry(line, found);
-        boolean isObject = options.readsObjects && other.place().isInObject();
+        boolean isObject = options.readsObjects && other.position().isInObject();
         if ((isEntry && otherPrograms.contains(other)) || (isObject && isAmongObjects())) {
             return Verdict.BEGINS_RECORD;
         }
         boolean isAlike = other.hasFormOf(file)
-                && (other.place() == file.place() || (other.isAfterOneWord() && file.isAfterOneWord()));
-        boolean isAtStart = other.place() == Place.START && other.form() != Form.NUMBER;
+                && (other.position() == file.position() || (other.isAfterOneWord() && file.isAfterOneWord()));
+        boolean isAtStart = other.position() == Position.START && other.form() != Form.NUMBER;
         Optional<Long> previousMs = records > 0
                 ? Optional.of(recordMs)
                 : times.estimate(typical.orElseThrow().time(), times.nowMs());
@@ -201,11 +201,11 @@ final class RecordStarts {
             return Verdict.BEGINS_RECORD;
         }
         // Where any word comes before the time, one that sounds like a label can be a name too.
-        if (isAlike && file.place() == Place.AFTER_WORD && hasMessage(line, found)) {
+        if (isAlike && file.position() == Position.AFTER_WORD && hasMessage(line, found)) {
             return Verdict.BEGINS_RECORD;
         }
         // The name of a stream or a process looks like a label too.
-        if (other.place() == Place.AFTER_LABEL
+        if (other.position() == Position.AFTER_LABEL
                 && other.hasFormOf(file)
                 && hasMessage(line, found)
                 && isRelated
@@ -214,7 +214,7 @@ final class RecordStarts {
         }
         // A date alone counts as its midnight, so it can only continue the times on a later day.
         boolean isDateAlone = file.hasTimeOfDay() && !other.hasTimeOfDay();
-        if (other.place() == Place.AFTER_LABEL || (isDateAlone && (stepMs < 0 || records == 0))) {
+        if (other.position() == Position.AFTER_LABEL || (isDateAlone && (stepMs < 0 || records == 0))) {
             return (isAlike || isAtStart) && isRelated && records > 0 ? Verdict.DOUBT : Verdict.CONTINUES_RECORD;
         }
         // A log can pause for long, so a time that is far ahead is not as unrelated as an old one.
@@ -222,7 +222,7 @@ final class RecordStarts {
         if ((isAtStart || isAlike) && mayFollow && stepMs >= -DISORDER_MS) {
             return Verdict.BEGINS_RECORD_IF_SORTED;
         }
-        boolean mayBeEntry = isAtStart || (other.place() == Place.AFTER_WORD && hasMessage(line, found));
+        boolean mayBeEntry = isAtStart || (other.position() == Position.AFTER_WORD && hasMessage(line, found));
         boolean isLaterEntry = records > 0 && stepMs > 0 && isAtStart && hasMessage(line, found);
         return isEntry || isAlike || isLaterEntry || (mayBeEntry && isRelated)
                 ? Verdict.DOUBT
@@ -237,7 +237,7 @@ final class RecordStarts {
         // A line whose time has only whole seconds can show an object that was made later in that second.
         long afterMs = previousMs + (previousMs % 1_000 == 0 ? 1_000 : 1);
         long fromMs = records > 0 && object.isEmpty() ? afterMs : previousMs - UNRELATED_MS;
-        long timeMs = places.timesInObject(line.text())
+        long timeMs = timeFinder.timesInObject(line.text())
                 .flatMap(found -> times.estimate(found.time(), previousMs).stream())
                 .filter(estimate -> estimate >= fromMs)
                 .reduce(Long.MAX_VALUE, Math::min);
@@ -270,9 +270,9 @@ final class RecordStarts {
         boolean hasMessage = message.lookingAt();
         boolean hasMark = hasMessage && message.group("mark") != null;
         return found.time().hasTimeOfDay()
-                && switch (found.place()) {
+                && switch (found.position()) {
                     case ACCESS_LOG, STATED -> true;
-                    case LOGFMT -> Logfmt.isEntry(line);
+                    case LOGFMT -> LogfmtPair.isEntry(line);
                     case JSON -> isJsonEntry(line);
                     case AFTER_TAGS -> hasMessage;
                     case START -> hasMark || found.time().form() == Form.GLOG;
@@ -355,7 +355,7 @@ final class RecordStarts {
     }
 
     private static boolean isConvincing(Style style) {
-        return style.hasTimeOfDay() && style.form() != Form.NUMBER && style.place() != Place.AFTER_LABEL;
+        return style.hasTimeOfDay() && style.form() != Form.NUMBER && style.position() != Position.AFTER_LABEL;
     }
 
     /** Throws if a line in which no time was found seems to have one. */
@@ -363,7 +363,7 @@ final class RecordStarts {
         if (Character.isWhitespace(line.charAt(0)) || options.asksFor(OtherTimes.JOIN)) {
             return;
         }
-        if (style.filter(file -> file.place() == Place.LOGFMT).isPresent() && Logfmt.isEntry(line)) {
+        if (style.filter(file -> file.position() == Position.LOGFMT).isPresent() && LogfmtPair.isEntry(line)) {
             throw unread(number, line, " has no timestamp in a recognized format.");
         }
         if (isAmongObjects() && JsonRecordParser.fieldsOf(line).isPresent()) {
@@ -376,7 +376,7 @@ final class RecordStarts {
                             + " specify it with --time.");
             throw unread(number, line, problem).withExample(null);
         }
-        if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
+        if (TimeAdvice.resemblesDate(line, LineTimeFinder.afterBracket(line, 0))) {
             throw unread(number, line, " seems to begin with a date, but not in " + expected());
         }
         if (hasClockLike(recordLine, line)) {
@@ -394,7 +394,7 @@ final class RecordStarts {
 
     private static InputException unread(long number, String line, String problem) {
         return new BadRow(number, InputException.quote(line) + problem + JOIN)
-                .withExample(line.substring(LinePlaces.afterBracket(line, 0)));
+                .withExample(line.substring(LineTimeFinder.afterBracket(line, 0)));
     }
 
     /** Returns whether a time of day begins the line, or follows the same kind of text as in the record. */
@@ -424,7 +424,7 @@ final class RecordStarts {
         if (number <= LogLayout.SAMPLE_LINES
                 && options.otherTimes.isEmpty()
                 && options.timeRegex.isEmpty()
-                && !LinePlaces.isLabelled(line)
+                && !LineTimeFinder.isLabelled(line)
                 && (TimeAdvice.hasTime(line, times.spellings())
                         || (records == 0 && (hasManyDigits(line) || hasClockLike(firstTimedLine, line))))) {
             suspects.add(new Line(number, line.substring(0, Math.min(line.length(), 1_000)), false));
@@ -437,7 +437,7 @@ final class RecordStarts {
                 && MANY_DIGITS.matcher(HEX_ID.matcher(line).replaceAll("")).find();
     }
 
-    /** Throws if most times at the start of the file are not in the place that was found. */
+    /** Throws if most times at the start of the file are not in the position that was found. */
     void finish() {
         endRecord(Math.min(times.nowMs(), recordMs + UNRELATED_MS));
         if (suspects.size() >= MIN_SUSPECT_LINES && suspects.size() > 2 * records) {

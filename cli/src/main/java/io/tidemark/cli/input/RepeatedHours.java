@@ -86,7 +86,7 @@ final class RepeatedHours {
         if (choice.equals(Optional.of(InputOptions.Dst.LATER))) {
             return laterMs;
         }
-        // Lines that are appended to a file come in the order of their times. So do all lines of a feed.
+        // Lines that are appended to a file come in the order of their times. So do all lines of a followed log.
         return choice.isEmpty() || line > known.lastLine() ? walks.get(0).chosenMs : earlierMs;
     }
 

@@ -3,8 +3,8 @@ package io.tidemark.cli.input;
 import static io.tidemark.cli.input.TimeSpellings.COMMA;
 import static io.tidemark.cli.input.TimeSpellings.isAt;
 
-import io.tidemark.cli.input.LinePlaces.Found;
-import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.LineTimeFinder.Found;
+import io.tidemark.cli.input.LineTimeFinder.Position;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Count;
 import io.tidemark.cli.input.WrittenTime.Form;
@@ -238,7 +238,7 @@ final class TextBesideTime {
             checkComma(number, line, found);
         }
         Optional<Zone> stated = end == found.end() ? Optional.empty() : zones.after(line, end);
-        if (found.place() == Place.LOGFMT && stated.isEmpty()) {
+        if (found.position() == Position.LOGFMT && stated.isEmpty()) {
             Matcher key = ZONE_KEY.matcher(line);
             stated = key.find() ? zones.whole(key.group(1)) : Optional.empty();
         }
@@ -287,7 +287,7 @@ final class TextBesideTime {
                                             + " split instead."
                                     : "")));
         }
-        // A feed has no last line to wait for.
+        // A followed log has no last line to wait for.
         if (options.decision.isPresent() && isZoneRepeated()) {
             badRows.doubt(zoneNearby.orElseThrow());
         }
@@ -299,7 +299,7 @@ final class TextBesideTime {
     }
 
     private Optional<Zone> zoneBefore(String line, Found found) {
-        return found.start() < 4 || found.start() > 40 || found.place() == Place.ACCESS_LOG
+        return found.start() < 4 || found.start() > 40 || found.position() == Position.ACCESS_LOG
                 ? Optional.empty()
                 : zones.near(" " + line.substring(0, found.start()), 0);
     }

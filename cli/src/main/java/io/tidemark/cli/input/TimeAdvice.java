@@ -64,11 +64,11 @@ final class TimeAdvice {
      */
     static Optional<String> find(
             String example, List<String> lines, TimeSpellings spellings, Predicate<Options> passesTrial) {
-        Stream<List<Options>> places = lines.isEmpty()
+        Stream<List<Options>> positions = lines.isEmpty()
                 ? Stream.empty()
                 : Stream.concat(Stream.of(example), lines.stream().limit(SEARCHED_LINES))
                         .flatMap(line -> forLine(line, spellings));
-        return Stream.concat(Stream.of(formats(Optional.empty(), example)), places)
+        return Stream.concat(Stream.of(formats(Optional.empty(), example)), positions)
                 .distinct()
                 .limit(MAX_TRIALS)
                 .map(orders -> orders.stream().filter(passesTrial).toList())
@@ -246,9 +246,9 @@ final class TimeAdvice {
         if (date.isPresent()) {
             return byRegex("^(?=.*?(?<date>" + shape(date.get()) + ")).*?(?<time>" + CLOCK_REGEX + ")");
         }
-        Optional<String> place =
+        Optional<String> position =
                 clock.start() > 1 ? Optional.of(regex(line, clock.start(), CLOCK_REGEX)) : Optional.empty();
-        return Stream.of(List.of(new Options(place, Optional.empty(), true)));
+        return Stream.of(List.of(new Options(position, Optional.empty(), true)));
     }
 
     private static Stream<List<Options>> byRegex(String regex) {

@@ -309,7 +309,8 @@ final class TimeParser {
 
     private long atClockChange(
             long line, Calendar time, LocalDateTime local, ZoneOffsetTransition change, ZoneId where) {
-        // A date in a file must keep the time that earlier releases gave it, or a feed would write its records again.
+        // A date in a file must keep the time that earlier releases gave it, or a follower would write its records
+        // again.
         if (!time.hasTimeOfDay() && options.isTyped) {
             return local.toLocalDate().atStartOfDay(where).toInstant().toEpochMilli();
         }

@@ -1,6 +1,6 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.LineTimeFinder.Found;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Form;
 import java.util.HashSet;
@@ -39,7 +39,7 @@ final class TrialOfLog {
     }
 
     void skipped(String line) {
-        require(wordsOfRecords.isEmpty() || !choosesPlace());
+        require(wordsOfRecords.isEmpty() || !choosesPosition());
         joined(line);
     }
 
@@ -49,11 +49,11 @@ final class TrialOfLog {
         }
         String word = firstWord(line);
         if (wordsOfRecords.isEmpty()) {
-            require(!choosesPlace() || !mayHaveTime(line));
+            require(!choosesPosition() || !mayHaveTime(line));
             add(wordsAbove, word);
         } else {
             // If the lines above the first time come again, each entry begins above its time.
-            require(!choosesPlace() || !wordsAbove.contains(word));
+            require(!choosesPosition() || !wordsAbove.contains(word));
             require(line.startsWith("#") || !mayHaveTime(near(line, 0)));
         }
         require(!wordsOfRecords.contains(word));
@@ -64,7 +64,7 @@ final class TrialOfLog {
         String word = firstWord(line);
         require(!wordsOfJoined.contains(word));
         add(wordsOfRecords, word);
-        require(!choosesPlace() || !mayHaveTime(line.substring(0, Math.min(time.start(), time.end()))));
+        require(!choosesPosition() || !mayHaveTime(line.substring(0, Math.min(time.start(), time.end()))));
         require(time.start() == 0 || !TimeSpellings.isDigit(line, time.start() - 1));
         // The real time of day can pass for the zone of a date that looks like a clock.
         int zone = time.time() instanceof Calendar clock ? TimeSpellings.length(clock.zone()) : 0;
@@ -86,8 +86,8 @@ final class TrialOfLog {
                                 : !TimeSpellings.namesTime(label.group("key"), time.text())));
     }
 
-    /** With a --time-format alone, the times are in a usual place, and a banner or header is what it always is. */
-    private boolean choosesPlace() {
+    /** With a --time-format alone, the times are in a usual position, and a banner or header is what it always is. */
+    private boolean choosesPosition() {
         return advice.regex().isPresent() || advice.needsDate();
     }
 

@@ -86,7 +86,7 @@ final class ZoneSpellings {
     private static final Pattern UNKNOWN_ZONE = Pattern.compile(SIGN + "\\d{1,4}(?::\\d\\d)?(?![\\w.])"
             + "|\\h{1,2}+(?:" + SIGN
             + "(?:1[0-4](?![\\w%]|[.,]\\d|" + PLURAL + ")|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
-            + "|(?!" + LinePlaces.LEVEL + ")"
+            + "|(?!" + LineTimeFinder.LEVEL + ")"
             + "(?:[A-Z][SD]T\\b|[A-Z]{2,3}T(?=])|\\p{L}{2,9}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
             + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
             + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");

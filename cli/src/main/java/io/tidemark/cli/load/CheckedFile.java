@@ -51,7 +51,7 @@ record CheckedFile(
 
     /** Returns whether the file is a pipe with hashes of its own, so that it repeats no other pipe. */
     boolean isUniquePipe() {
-        return source.isPipe() && place().isEmpty() && !hashes.salt().isEmpty();
+        return source.isPipe() && position().isEmpty() && !hashes.salt().isEmpty();
     }
 
     InputSummary summary() {
@@ -59,8 +59,8 @@ record CheckedFile(
     }
 
     /** Returns where an export begins in its source, or an empty text. */
-    String place() {
-        return hashes.first().exportedPlace();
+    String position() {
+        return hashes.first().exportedPosition();
     }
 
     /** Returns the file with hashes that only its path and its time of change give. Each pipe gets new ones. */
@@ -72,12 +72,12 @@ record CheckedFile(
         return withSalt(SourceFile.pathHash(source.path()) + modified);
     }
 
-    /** Returns the file with the hashes by which the notes know it. */
+    /** Returns the file with the hashes by which the checkpoints know it. */
     CheckedFile asKnownTo(LoadHistory history) {
-        if (!place().isEmpty()
+        if (!position().isEmpty()
                 && history.hasMark(Origin.exported(this))
-                && !history.hasMark(Origin.exported(this) + place())) {
-            return hashes.salt().equals(place()) ? this : withSalt(place());
+                && !history.hasMark(Origin.exported(this) + position())) {
+            return hashes.salt().equals(position()) ? this : withSalt(position());
         }
         Origin origin = Origin.of(this);
         return hashes.salt().isEmpty() && !source.isPipe() && history.hasMark(origin.salted())

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Tells whether a topic has deleted records that the notes call loaded. Reads the state of the topic once. */
+/** Tells whether a topic has deleted records that the checkpoints call loaded. Reads the state of the topic once. */
 final class DeletedRecords {
     private final ApiClient api;
     private final TargetTopic topic;

@@ -30,8 +30,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Finds a new record of a file that the topic already has: one with the same time, key, value and headers, unless the notes
- * show that it came from another place of the source. It compares a chunk of the file with what the topic has in the times of that chunk. Used for one search.
+ * Finds a new record of a file that the topic already has: one with the same time, key, value and headers, unless the
+ * checkpoints show that it came from another position of the source. It compares a chunk of the file with what the
+ * topic has in the times of that chunk. Used for one search.
  */
 final class DoubledRecords {
     /** The hashes of so many records need about 50 MB. */
@@ -45,7 +46,7 @@ final class DoubledRecords {
     private final TargetTopic topic;
     private final UnaryOperator<NewRecord> asLoaded;
     private final boolean comparesPartitions;
-    private final Predicate<ReadRecord> isFromOtherPlace;
+    private final Predicate<ReadRecord> isFromOtherPosition;
     private final int chunkRecords;
     private final Map<String, Long> newLines = new HashMap<>();
 
@@ -61,20 +62,20 @@ final class DoubledRecords {
             TargetTopic topic,
             UnaryOperator<NewRecord> asLoaded,
             boolean comparesPartitions,
-            Predicate<ReadRecord> isFromOtherPlace,
+            Predicate<ReadRecord> isFromOtherPosition,
             int chunkRecords) {
         this.api = api;
         this.topic = topic;
         this.asLoaded = asLoaded;
         this.comparesPartitions = comparesPartitions;
-        this.isFromOtherPlace = isFromOtherPlace;
+        this.isFromOtherPosition = isFromOtherPosition;
         this.chunkRecords = chunkRecords;
     }
 
     /**
      * Returns the line of such a record.
      *
-     * @param loaded how many of the first records the notes know
+     * @param loaded how many of the first records the checkpoints know
      * @param rest the summary of the other records
      */
     Optional<Long> find(Consumer<CheckedFile.RecordSink> records, long loaded, InputSummary rest) {
@@ -120,7 +121,7 @@ final class DoubledRecords {
         String hash = hash(input.exportedPartition().orElse(-1), record);
         if (isNew) {
             newLines.putIfAbsent(hash, input.line());
-            newLines.putIfAbsent(input.exportedPlace() + hash, input.line());
+            newLines.putIfAbsent(input.exportedPosition() + hash, input.line());
             times.add(record.timestampMs());
         } else {
             loadedCopies.merge(hash, 1, Integer::sum);
@@ -138,8 +139,8 @@ final class DoubledRecords {
                 }
                 String hash = hash(stored.partition(), asWritten(stored));
                 // If the file is an export of this very topic, the stored record is the exported one.
-                String place = isFromOtherPlace.test(stored) ? stored.partition() + "/" + stored.offset() : "";
-                Long line = newLines.get(place + hash);
+                String position = isFromOtherPosition.test(stored) ? stored.partition() + "/" + stored.offset() : "";
+                Long line = newLines.get(position + hash);
                 if (line == null) {
                     return Optional.empty();
                 }

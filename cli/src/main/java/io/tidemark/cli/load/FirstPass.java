@@ -31,7 +31,7 @@ record FirstPass(
         FileSchemas.OfCommand schemas,
         boolean again,
         LoadHistory history,
-        Pace pace,
+        LoadClock clock,
         Report report,
         Spool spool,
         List<CheckedFile> olderFiles) {
@@ -44,21 +44,21 @@ record FirstPass(
     private static final Duration WATCH_STEP = Duration.ofMillis(50);
 
     FirstPass with(LoadHistory ofTopic) {
-        return new FirstPass(options, schemas, again, ofTopic, pace, report, spool, olderFiles);
+        return new FirstPass(options, schemas, again, ofTopic, clock, report, spool, olderFiles);
     }
 
     FirstPass after(List<CheckedFile> older) {
-        return new FirstPass(options, schemas, again, history, pace, report, spool, List.copyOf(older));
+        return new FirstPass(options, schemas, again, history, clock, report, spool, List.copyOf(older));
     }
 
     FirstPass with(InputOptions other) {
-        return new FirstPass(other, schemas, again, history, pace, report, spool, olderFiles);
+        return new FirstPass(other, schemas, again, history, clock, report, spool, olderFiles);
     }
 
     /** Returns a pass that prints nothing, for a file that may have nothing to do with the load. */
     FirstPass quiet() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        return new FirstPass(options, schemas, again, history, pace, new Report(nowhere, nowhere), spool, olderFiles);
+        return new FirstPass(options, schemas, again, history, clock, new Report(nowhere, nowhere), spool, olderFiles);
     }
 
     /** Returns what a beginning of the file settles, if one can be read. */
@@ -84,7 +84,7 @@ record FirstPass(
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
     CheckedFile check(SourceFile file) {
         long size = file.size();
-        boolean isFresh = !pace.hasPassed(AT_REST, file.modified());
+        boolean isFresh = !clock.hasPassed(AT_REST, file.modified());
         boolean isOpenLine = sizeOfWholeLines(file, size) < size;
         if (isOpenLine && !file.isPipe() && OpenFiles.hasWriter(file.path())) {
             return withoutOpenLine(file, size, "its writer has closed the file");
@@ -170,29 +170,29 @@ record FirstPass(
                 .map(UndatedLogs.Start::time)
                 .filter(start -> !start.equals(TimeSpan.of(asNew.hashes()).first()))
                 .toList();
-        if (otherStarts.isEmpty() || Comparison.isKnownLog(asNew, history)) {
+        if (otherStarts.isEmpty() || CheckpointComparison.isKnownLog(asNew, history)) {
             return asNew;
         }
         return otherStarts.stream()
                 .map(start -> read(file, size, isLineEnd, Optional.of(start)))
-                .filter(known -> Comparison.isKnownLog(known, history))
+                .filter(known -> CheckpointComparison.isKnownLog(known, history))
                 .findFirst()
                 .orElse(asNew);
     }
 
-    /** A file goes on where its log has ended, in the notes or in this command. */
+    /** A file goes on where its log has ended, in the checkpoints or in this command. */
     private CheckedFile readAsNew(SourceFile file, Function<Optional<Instant>, CheckedFile> readBelow) {
-        Optional<Instant> noted =
+        Optional<Instant> checkpointed =
                 options.start().flatMap(option -> history.undated().endOfLog(file, option));
         Optional<CheckedFile> before = UndatedFiles.lastOfLog(olderFiles, file);
         Optional<Instant> end = before.map(older -> TimeSpan.of(older.hashes()).last())
-                .filter(time -> noted.filter(time::isBefore).isEmpty());
+                .filter(time -> checkpointed.filter(time::isBefore).isEmpty());
         if (end.isEmpty()) {
-            return readBelow.apply(noted);
+            return readBelow.apply(checkpointed);
         }
         CheckedFile next = readBelow.apply(end);
-        if (options.isBeforeStart(TimeSpan.of(next.hashes()).first(), pace.clock())) {
-            return readBelow.apply(noted);
+        if (options.isBeforeStart(TimeSpan.of(next.hashes()).first(), clock.source())) {
+            return readBelow.apply(checkpointed);
         }
         return before.filter(older -> UndatedLogs.firstLineOf(older).equals(UndatedLogs.firstLineOf(next)))
                 .flatMap(older -> Optional.of(readBelow.apply(
@@ -214,7 +214,7 @@ record FirstPass(
             content = InputFile.check(
                     file.firstBytes(size),
                     options,
-                    pace.clock(),
+                    clock.source(),
                     above,
                     Optional.of(ofFile),
                     spool,
@@ -242,11 +242,11 @@ record FirstPass(
 
     private boolean grows(SourceFile file, long size) {
         // The time of a file can be in the future, so the number of steps has a limit too.
-        for (long i = 0; i < WATCH.dividedBy(WATCH_STEP) && !pace.hasPassed(WATCH, file.modified()); i++) {
+        for (long i = 0; i < WATCH.dividedBy(WATCH_STEP) && !clock.hasPassed(WATCH, file.modified()); i++) {
             if (file.size() != size) {
                 break;
             }
-            pace.sleep(WATCH_STEP);
+            clock.sleep(WATCH_STEP);
         }
         return file.size() != size;
     }

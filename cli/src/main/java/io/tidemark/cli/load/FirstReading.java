@@ -30,7 +30,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         if (history.isEmpty() || ofJava.getRules().equals(zone.getRules())) {
             return checked;
         }
-        return Comparison.furtherLoaded(checked, history, () -> inOneZone(options.withZone(ofJava)));
+        return CheckpointComparison.furtherLoaded(checked, history, () -> inOneZone(options.withZone(ofJava)));
     }
 
     private CheckedFile inOneZone(InputOptions options) {
@@ -41,7 +41,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         if (checked.content().hasStrayQuote() && !options.isFollowed()) {
             // Two stray quotes can happen to form a valid cell that swallows the rows between them. An earlier load may
             // have treated them as text.
-            long lines = Math.max(1, Comparison.loadedLines(checked, history));
+            long lines = Math.max(1, CheckpointComparison.loadedLines(checked, history));
             checked = ifLoadedUpTo(lines, options.keepingStrayQuotes()).orElse(checked);
         }
         if (checked.content().hasAmbiguousLayout()) {
@@ -51,7 +51,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         boolean hasQuotedCells = checked.content().hasQuotedCellsBetweenTabs()
                 || checked.content().hasStrayQuote();
         boolean differsFromRelease012 = checked.content().differsFromRelease012();
-        if ((hasQuotedCells || differsFromRelease012) && !Comparison.continuesAnEnd(checked, history)) {
+        if ((hasQuotedCells || differsFromRelease012) && !CheckpointComparison.continuesAnEnd(checked, history)) {
             if (hasQuotedCells) {
                 for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV, InputFormat.LOG)) {
                     checked = furtherLoaded(checked, read.withFormat(format));
@@ -75,12 +75,12 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         }
         InputOptions chosen = checked.content().options();
         return checked.content().isFiltered()
-                ? Comparison.furtherLoaded(checked, history, () -> withLoadedUnfiltered(chosen))
+                ? CheckpointComparison.furtherLoaded(checked, history, () -> withLoadedUnfiltered(chosen))
                 : checked;
     }
 
     private CheckedFile furtherLoaded(CheckedFile checked, InputOptions other) {
-        return Comparison.furtherLoaded(checked, history, () -> reader.apply(other));
+        return CheckpointComparison.furtherLoaded(checked, history, () -> reader.apply(other));
     }
 
     /** Parses the file. If it is rejected, tries the older rules under which an earlier load may have accepted it. */
@@ -112,7 +112,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
                 options.isFollowed() ? Optional.empty() : ifLoadedUpTo(1, options.keepingStrayQuotes());
         for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV)) {
             long bestLines =
-                    best.map(file -> Comparison.loadedLines(file, history)).orElse(0L);
+                    best.map(file -> CheckpointComparison.loadedLines(file, history)).orElse(0L);
             Optional<CheckedFile> further =
                     ifLoadedUpTo(Math.max(firstLineWithQuote, bestLines + 1), options.withFormat(format));
             if (further.isPresent()) {
@@ -127,7 +127,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
      * line.
      */
     private Optional<CheckedFile> ifLoadedUpTo(long line, InputOptions options) {
-        return tryReading(options).filter(file -> Comparison.loadedLines(file, history) >= line);
+        return tryReading(options).filter(file -> CheckpointComparison.loadedLines(file, history) >= line);
     }
 
     /**
@@ -138,7 +138,7 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
     private Set<Long> release012Lines(InputOptions options) {
         Set<Long> lines = new TreeSet<>();
         tryReading(options.withRelease012Lines(Long.MAX_VALUE))
-                .ifPresent(file -> lines.add(Comparison.loadedLines(file, history)));
+                .ifPresent(file -> lines.add(CheckpointComparison.loadedLines(file, history)));
         lines.addAll(history.release012Lines());
         lines.remove(0L);
         return lines;
@@ -160,6 +160,6 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
      */
     private CheckedFile withLoadedUnfiltered(InputOptions options) {
         CheckedFile whole = reader.apply(options.withUnfiltered(Long.MAX_VALUE));
-        return reader.apply(options.withUnfiltered(Comparison.loadedRecords(whole, history)));
+        return reader.apply(options.withUnfiltered(CheckpointComparison.loadedRecords(whole, history)));
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps loading a log, over its rotations. It keeps no position: whenever something unusual happens, it loads the files
- * again, and the notes say what is new. A start after a kill does the same.
+ * again, and the checkpoints say what is new. A start after a kill does the same.
  */
 final class Follower {
     private static final Duration POLL = Duration.ofMillis(250);
@@ -38,7 +38,7 @@ final class Follower {
     private final FirstPass withoutDecision;
     private final Loader loader;
     private final LoadHistory history;
-    private final Pace pace;
+    private final LoadClock clock;
     private final Report report;
     private final RotatedFiles rotated;
     private final PreviousFile previous;
@@ -48,12 +48,12 @@ final class Follower {
     private boolean hadOutage;
     private String lastWarning = "";
 
-    /** It keeps the decision of the feed, as soon as there is one. */
+    /** It keeps the decision about the log, as soon as there is one. */
     private FirstPass firstPass;
 
     private boolean isSettled;
 
-    /** False at the first look at a log that the notes do not know. The user can then still choose options. */
+    /** False at the first look at a log that the checkpoints do not know. The user can then still choose options. */
     private boolean isRunning;
 
     /** When a pipe first had text without a time. */
@@ -69,13 +69,13 @@ final class Follower {
 
     Follower(Path path, FirstPass firstPass, Loader loader) {
         this.path = path;
-        this.firstPass = firstPass.with(loader.notes().history());
+        this.firstPass = firstPass.with(loader.checkpoints().history());
         this.withoutDecision = this.firstPass;
         this.loader = loader;
-        this.history = loader.notes().history();
-        this.pace = firstPass.pace();
+        this.history = loader.checkpoints().history();
+        this.clock = firstPass.clock();
         this.report = firstPass.report();
-        this.rotated = new RotatedFiles(path, loader.notes());
+        this.rotated = new RotatedFiles(path, loader.checkpoints());
         this.previous = new PreviousFile(path, history, rotated);
     }
 
@@ -92,15 +92,15 @@ final class Follower {
             loader.takeEqualRowsAsNew();
         }
         if (history.firstSeen(SourceFile.name(path)).isEmpty()) {
-            Instant modified = first.map(SourceFile::modified).orElseGet(pace::now);
-            loader.notes().write(LoadHistory.seenNote(SourceFile.name(path), modified));
+            Instant modified = first.map(SourceFile::modified).orElseGet(clock::now);
+            loader.checkpoints().write(LoadHistory.seenCheckpoint(SourceFile.name(path), modified));
         }
         for (Optional<SourceFile> next = first; ; next = SourceFile.find(path)) {
             if (next.isEmpty()) {
-                if (pace.hasPassed(LOOK_FOR_ROTATED, lookedAt)) {
+                if (clock.hasPassed(LOOK_FOR_ROTATED, lookedAt)) {
                     attempt(() -> catchUp(Optional.empty()));
                 }
-                pace.sleep(POLL);
+                clock.sleep(POLL);
                 continue;
             }
             try (SourceFile file = next.get()) {
@@ -119,7 +119,7 @@ final class Follower {
         }
         file.awaitCopy();
         while (!attempt(() -> loadEnded(file))) {
-            pace.sleep(POLL);
+            clock.sleep(POLL);
         }
         loader.futureTimes().reportRest();
     }
@@ -128,18 +128,18 @@ final class Follower {
     private boolean attempt(Runnable step) {
         try {
             if (hadOutage) {
-                // It may have stopped a reading of all notes halfway.
-                loader.notes().readNew();
+                // It may have stopped a reading of all checkpoints halfway.
+                loader.checkpoints().readNew();
                 hadOutage = false;
             }
             step.run();
             return true;
         } catch (FileBytes.ChangedException e) {
-            pace.sleep(POLL);
+            clock.sleep(POLL);
         } catch (ApiOutage e) {
             hadOutage = true;
             warnOnce(e.getMessage() + " The load will continue when the server responds.");
-            pace.sleep(AFTER_OUTAGE);
+            clock.sleep(AFTER_OUTAGE);
         }
         return false;
     }
@@ -155,7 +155,7 @@ final class Follower {
         Optional<Prefix> end = checked.filter(this::growsByLines).flatMap(this::loadedPrefix);
         if (end.isPresent()) {
             try (Progress progress = report.progress()) {
-                new GrowingEnd(checked.orElseThrow(), end.get(), loader, pace, progress)
+                new GrowingEnd(checked.orElseThrow(), end.get(), loader, clock, progress)
                         .follow(() -> awaitMore(file), row -> report.warn(file.path(), row));
             }
             return;
@@ -177,9 +177,9 @@ final class Follower {
         } catch (InputException e) {
             boolean mayPass = mayPassWithMoreLines(e, file, wasRunning);
             if (untimedSince.isEmpty()) {
-                untimedSince = Optional.of(pace.now());
+                untimedSince = Optional.of(clock.now());
             }
-            if ((!mayPass || pace.hasPassed(MAX_BANNER_TIME, untimedSince.get())) && isPipeWithoutTimes(file)) {
+            if ((!mayPass || clock.hasPassed(MAX_BANNER_TIME, untimedSince.get())) && isPipeWithoutTimes(file)) {
                 useArrivalTimes();
                 return loadWholeLines(file);
             }
@@ -237,7 +237,7 @@ final class Follower {
                 && !isSettled
                 && firstPass.options().mayBeLog()
                 && firstPass.schemas().subjects().isEmpty()
-                && InputFile.lacksTimes(file.firstBytes(file.size()), firstPass.options(), pace.clock());
+                && InputFile.lacksTimes(file.firstBytes(file.size()), firstPass.options(), clock.source());
     }
 
     /** A refusal would destroy the output, such as the error of a service that fails at its start. */
@@ -263,9 +263,9 @@ final class Follower {
 
     /** Pauses, and returns false if the file will get no more lines. */
     private boolean awaitMore(SourceFile file) {
-        pace.sleep(POLL);
+        clock.sleep(POLL);
         loader.futureTimes().reportIfDue();
-        if (pace.hasPassed(LOOK_FOR_ROTATED, lookedAt) && !file.isReplaced()) {
+        if (clock.hasPassed(LOOK_FOR_ROTATED, lookedAt) && !file.isReplaced()) {
             loadRotated(Optional.of(file));
         }
         return !hasEnded(file);
@@ -277,11 +277,11 @@ final class Follower {
         List<Object> now = List.of(file.size(), atPath.filter(file::is).map(BasicFileAttributes::lastModifiedTime));
         if (!now.equals(state)) {
             state = now;
-            changedAt = pace.now();
+            changedAt = clock.now();
         }
         boolean hasSuccessor = atPath.filter(next -> next.size() > 0).isPresent();
         return file.isReplaced()
-                && (file.isPipe() || pace.hasPassed(hasSuccessor ? GrowingEnd.QUIET : FirstPass.AT_REST, changedAt));
+                && (file.isPipe() || clock.hasPassed(hasSuccessor ? GrowingEnd.QUIET : FirstPass.AT_REST, changedAt));
     }
 
     private void loadEnded(SourceFile file) {
@@ -317,7 +317,7 @@ final class Follower {
 
     /** Loads the rotated files, which have lines that this run has not seen if it was behind or not running. */
     private void loadRotated(Optional<SourceFile> current) {
-        lookedAt = pace.now();
+        lookedAt = clock.now();
         if (current.filter(SourceFile::isPipe).isPresent()) {
             return;
         }
@@ -339,7 +339,7 @@ final class Follower {
 
     /** Returns whether the file needs no further look while it stays as it is. */
     private boolean loadRotated(RotatedFiles.Found found) {
-        boolean isAtRest = pace.hasPassed(GrowingEnd.QUIET, found.modified());
+        boolean isAtRest = clock.hasPassed(GrowingEnd.QUIET, found.modified());
         try {
             Optional<SourceFile> opened = SourceFile.find(found.path());
             if (opened.isEmpty()) {
@@ -366,12 +366,12 @@ final class Follower {
         }
     }
 
-    /** A load before the feed may have read the file without a doubt. Its records must stay the same. */
+    /** A load before the follower may have read the file without a doubt. Its records must stay the same. */
     private CheckedFile checkRotated(SourceFile file, BiFunction<FirstPass, SourceFile, CheckedFile> pass) {
-        CheckedFile ofFeed = pass.apply(firstPass, file);
-        return ofFeed.summary().badRows().isEmpty()
-                ? ofFeed
-                : Comparison.furtherLoaded(ofFeed, history, () -> pass.apply(withoutDecision, file));
+        CheckedFile asFollowed = pass.apply(firstPass, file);
+        return asFollowed.summary().badRows().isEmpty()
+                ? asFollowed
+                : CheckpointComparison.furtherLoaded(asFollowed, history, () -> pass.apply(withoutDecision, file));
     }
 
     private void load(CheckedFile file) {
@@ -380,9 +380,9 @@ final class Follower {
             hasReportedContent = true;
             report.content(file, List.of());
         }
-        loader.notes().readNew();
-        Optional<Comparison> plan = loader.plan(file);
-        if (plan.filter(Comparison::isNewFile).isPresent()) {
+        loader.checkpoints().readNew();
+        Optional<CheckpointComparison> plan = loader.plan(file);
+        if (plan.filter(CheckpointComparison::isNewFile).isPresent()) {
             warnIfPreviousIsMissing(file.source());
         }
         long written = loader.load(file, plan);

@@ -21,7 +21,7 @@ final class FutureTimes {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
     private final long maxAheadMs;
-    private final Pace pace;
+    private final LoadClock clock;
     private final Report report;
     private long pending;
     private long count;
@@ -30,9 +30,9 @@ final class FutureTimes {
     private Instant reportedAt = Instant.EPOCH;
     private String lastLocation = "";
 
-    FutureTimes(TargetTopic topic, Pace pace, Report report) {
+    FutureTimes(TargetTopic topic, LoadClock clock, Report report) {
         this.maxAheadMs = Math.min(MAX_AHEAD.toMillis(), topic.number(TargetTopic.FUTURE_LIMIT));
-        this.pace = pace;
+        this.clock = clock;
         this.report = report;
     }
 
@@ -49,17 +49,17 @@ final class FutureTimes {
         pending++;
         lastLocation =
                 "line " + input.line() + " of " + SourceFile.label(file.source().path());
-        return input.withTimestamp(pace.clock().millis());
+        return input.withTimestamp(clock.source().millis());
     }
 
     /** Returns the highest timestamp among these records after the correction, as far as their summary shows it. */
     long newestStoredMs(CheckedFile file, InputSummary records) {
         boolean isCorrected = file.isFollowed() && !records.isExport() && isTooFarAhead(records.maxTimestampMs());
-        return isCorrected ? pace.clock().millis() : records.maxTimestampMs();
+        return isCorrected ? clock.source().millis() : records.maxTimestampMs();
     }
 
     private boolean isTooFarAhead(long timeMs) {
-        return timeMs > pace.clock().millis() + maxAheadMs;
+        return timeMs > clock.source().millis() + maxAheadMs;
     }
 
     void beginPart() {
@@ -76,7 +76,7 @@ final class FutureTimes {
     }
 
     void reportIfDue() {
-        if (reports < PROMPT_REPORTS || pace.hasPassed(REPORT_INTERVAL, reportedAt)) {
+        if (reports < PROMPT_REPORTS || clock.hasPassed(REPORT_INTERVAL, reportedAt)) {
             reportRest();
         }
     }
@@ -86,7 +86,7 @@ final class FutureTimes {
             report.print("  records too far in the future, stored with their arrival time: " + count
                     + ", most recently on " + lastLocation);
             reportedCount = count;
-            reportedAt = pace.now();
+            reportedAt = clock.now();
             reports++;
         }
     }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Reads on at the end of a loaded file, and writes what is appended in parts. It reads each new line only once. */
 final class GrowingEnd {
-    /** A record waits so long for others to share its part. Each part costs a note. */
+    /** A record waits so long for others to share its part. Each part costs a checkpoint. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
     /** A record of a log is complete if no line has followed it for so long. */
@@ -26,7 +26,7 @@ final class GrowingEnd {
     /** A service can print stack traces without a pause. What a record has after so long is written anyway. */
     private static final Duration MAX_OPEN = Duration.ofSeconds(10);
 
-    /** The next part shows that this one is finished. Only a longer pause is worth a note of its own. */
+    /** The next part shows that this one is finished. Only a longer pause is worth a checkpoint of its own. */
     private static final Duration IDLE = Duration.ofSeconds(30);
 
     private static final long MAX_PART_BYTES = 8 << 20;
@@ -34,7 +34,7 @@ final class GrowingEnd {
 
     private final CheckedFile file;
     private final Loader loader;
-    private final Pace pace;
+    private final LoadClock clock;
     private final Progress progress;
     private final RecordHashes hashes;
     private final List<InputRecord> collected = new ArrayList<>();
@@ -56,14 +56,14 @@ final class GrowingEnd {
     }
 
     /** The topic has all records of the checked file, which are those of {@code loaded}. */
-    GrowingEnd(CheckedFile file, Prefix loaded, Loader loader, Pace pace, Progress progress) {
+    GrowingEnd(CheckedFile file, Prefix loaded, Loader loader, LoadClock clock, Progress progress) {
         this.file = file;
         this.hashes = new RecordHashes(file.hashes().salt());
         this.loaded = loaded;
         this.loader = loader;
-        this.pace = pace;
+        this.clock = clock;
         this.progress = progress;
-        this.changedAt = pace.now();
+        this.changedAt = clock.now();
     }
 
     /**
@@ -116,7 +116,7 @@ final class GrowingEnd {
     }
 
     private boolean hasLingered() {
-        return !collected.isEmpty() && pace.hasPassed(LINGER, firstCollectedAt);
+        return !collected.isEmpty() && clock.hasPassed(LINGER, firstCollectedAt);
     }
 
     private void take(InputRecord record) {
@@ -126,7 +126,7 @@ final class GrowingEnd {
             hashes.add(record);
         }
         if (loaded.after(hashes.count(), record).isPresent()) {
-            changedAt = pace.now();
+            changedAt = clock.now();
             if (collected.isEmpty()) {
                 firstCollectedAt = changedAt;
             }
@@ -137,20 +137,20 @@ final class GrowingEnd {
 
     private void writeWhatIsDue(Optional<InputRecord> last) {
         if (open.isEmpty()) {
-            openedAt = pace.now();
+            openedAt = clock.now();
         }
         if (!last.equals(open)) {
             open = last;
-            changedAt = pace.now();
+            changedAt = clock.now();
         }
-        if (open.isPresent() && (pace.hasPassed(QUIET, changedAt) || pace.hasPassed(MAX_OPEN, openedAt))) {
+        if (open.isPresent() && (clock.hasPassed(QUIET, changedAt) || clock.hasPassed(MAX_OPEN, openedAt))) {
             takeOpen(open.get());
             writePart();
-            openedAt = pace.now();
+            openedAt = clock.now();
         } else if (hasLingered()) {
             writePart();
         }
-        if (pace.hasPassed(IDLE, changedAt) && !loader.notes().history().isFinished(loaded.hash())) {
+        if (clock.hasPassed(IDLE, changedAt) && !loader.checkpoints().history().isFinished(loaded.hash())) {
             loader.finish(loaded.hash());
         }
     }
@@ -177,7 +177,7 @@ final class GrowingEnd {
         };
         InputSummary summary = requireKept();
         // Only the whole file shows whether a stored record is an earlier copy of its own.
-        if (loader.notes().history().childCount(Optional.of(loaded)) > 0
+        if (loader.checkpoints().history().childCount(Optional.of(loaded)) > 0
                 || (summary.isExport()
                         && loader.doubledLine(file, records, 0, summary).isPresent())) {
             throw new Stop();

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Recognises the value of the last loaded record, also after it has grown. It holds only hashes, because all users of
- * {@code load} can read the notes.
+ * {@code load} can read the checkpoints.
  *
  * @param whole the value as it was loaded
  * @param stem the beginning of the value that stays when its last line gets its end

@@ -111,14 +111,14 @@ public final class LoadCommand implements Callable<Integer> {
     @Mixin
     ConnectionOptions connection;
 
-    private final Pace pace;
+    private final LoadClock clock;
 
     public LoadCommand() {
-        this(Pace.real());
+        this(LoadClock.real());
     }
 
-    LoadCommand(Pace pace) {
-        this.pace = pace;
+    LoadCommand(LoadClock clock) {
+        this.clock = clock;
     }
 
     @Override
@@ -135,14 +135,14 @@ public final class LoadCommand implements Callable<Integer> {
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
         Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
-        // A dry run has no second pass, and a feed would hold the disk space forever.
+        // A dry run has no second pass, and a follower would hold the disk space forever.
         Spool spool = dryRun || follow ? Spool.none() : Spool.temporary();
         FirstPass firstPass = new FirstPass(
                 follow ? input.followed() : input,
                 schemas(api),
                 again,
                 new LoadHistory(),
-                pace,
+                clock,
                 report,
                 spool,
                 List.of());
@@ -174,16 +174,16 @@ public final class LoadCommand implements Callable<Integer> {
         Report report = withoutHistory.report();
         Optional<Loader> existing = TargetTopic.find(api, topicName).map(topic -> loader(api, topic, withoutHistory));
         FirstPass firstPass = existing.map(
-                        loader -> withoutHistory.with(loader.notes().history()))
+                        loader -> withoutHistory.with(loader.checkpoints().history()))
                 .orElse(withoutHistory);
         List<CheckedFile> checked = checkAll(opened, firstPass);
         Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), firstPass));
-        List<Optional<Comparison>> plans = checked.stream()
+        List<Optional<CheckpointComparison>> plans = checked.stream()
                 .map(file -> Report.about(file.source().path(), () -> loader.plan(loader.identify(file))))
                 .toList();
         for (int i = 0; i < checked.size(); i++) {
             CheckedFile file = checked.get(i);
-            Optional<Comparison> plan = plans.get(i);
+            Optional<CheckpointComparison> plan = plans.get(i);
             Path path = file.source().path();
             // Without times, an earlier file of this command may have had the same rows.
             boolean hasTimes = file.hashes().first().hasOwnTime();
@@ -197,7 +197,7 @@ public final class LoadCommand implements Callable<Integer> {
         return input.asksForNow() && equalRows.equals(Optional.of(EqualRows.NEW));
     }
 
-    private static long write(Loader loader, CheckedFile file, Optional<Comparison> plan, FirstPass firstPass) {
+    private static long write(Loader loader, CheckedFile file, Optional<CheckpointComparison> plan, FirstPass firstPass) {
         try {
             return loader.load(file, plan);
         } catch (Loader.UndecidedException e) {
@@ -292,7 +292,7 @@ public final class LoadCommand implements Callable<Integer> {
         }
         List<Loader> loaders =
                 files.stream().map(path -> loader(api, topic, firstPass)).toList();
-        requireKnownOrPresent(sources, loaders.get(0).notes().history());
+        requireKnownOrPresent(sources, loaders.get(0).checkpoints().history());
         ExecutorService threads = Executors.newFixedThreadPool(files.size());
         try {
             List<CompletableFuture<Path>> running = new ArrayList<>();
@@ -340,10 +340,12 @@ public final class LoadCommand implements Callable<Integer> {
         return checked;
     }
 
-    /** Each follower sees only its own file. So the files get their dates here, and keep them through the notes. */
+    /**
+     * Each follower sees only its own file. So the files get their dates here, and keep them through the checkpoints.
+     */
     private void loadUndated(Loader loader, List<SourceFile> sources, FirstPass firstPass) {
         for (CheckedFile file :
-                checkedSoFar(sources, firstPass.with(loader.notes().history()))) {
+                checkedSoFar(sources, firstPass.with(loader.checkpoints().history()))) {
             if (file.isUndated()) {
                 long written = Report.about(file.source().path(), () -> loader.load(file, loader.plan(file)));
                 firstPass.report().written(file, true, topicName, written);
@@ -353,7 +355,7 @@ public final class LoadCommand implements Callable<Integer> {
 
     private Loader loader(ApiClient api, TargetTopic topic, FirstPass pass) {
         return new Loader(
-                api, topic, again || hasSnapshots(), equalRows, partitioning(), pass.schemas(), pace, pass.report());
+                api, topic, again || hasSnapshots(), equalRows, partitioning(), pass.schemas(), clock, pass.report());
     }
 
     private Partitioning partitioning() {
@@ -380,7 +382,7 @@ public final class LoadCommand implements Callable<Integer> {
         String hint = summaries.stream().anyMatch(InputSummary::isExport)
                 ? ""
                 : api.hints().newTopic(topicName);
-        Map<String, String> configs = TargetTopic.configsFor(summaries, follow, pace.now());
+        Map<String, String> configs = TargetTopic.configsFor(summaries, follow, clock.now());
         if (api.createTopic(topicName, partitions, configs)) {
             report.print("Created the topic " + topicName + ". Its retention is forever."
                     + (configs.containsKey(TargetTopic.FUTURE_LIMIT)

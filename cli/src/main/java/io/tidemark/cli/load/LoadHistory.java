@@ -26,14 +26,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What the notes say about the loads into one topic. Every run takes the notes in the same order, so all runs agree on
- * which note has won. Does no I/O.
+ * What the checkpoints say about the loads into one topic. Every run takes the checkpoints in the same order, so all
+ * runs agree on which checkpoint has won. Does no I/O.
  *
- * <p>The parts form a tree. A note for a new part says how many children of its parent the writer has seen. It counts
- * only if there is no other one yet. So of two runs that want to continue a file, the second one must look again.
+ * <p>The parts form a tree. A checkpoint for a new part says how many children of its parent the writer has seen. It
+ * counts only if there is no other one yet. So of two runs that want to continue a file, the second one must look
+ * again.
  *
- * <p>A history can begin with a {@link #summary}, which lacks the middle parts of each file, and {@link OldFiles}. It must then decide as one
- * that has taken all notes. Where a missing part could matter, it has all notes read again.
+ * <p>A history can begin with a {@link #summary}, which lacks the middle parts of each file, and {@link OldFiles}. It
+ * must then decide as one that has taken all checkpoints. Where a missing part could matter, it has all checkpoints
+ * read again.
  */
 final class LoadHistory {
     /** A file that is followed gets a part every few seconds. Only so many parts that have a successor are kept. */
@@ -42,9 +44,9 @@ final class LoadHistory {
     /** Stands for the size of a file that was followed. */
     static final long STILL_GROWING = -1;
 
-    private static final int MARKS_PER_NOTE = 1_000;
+    private static final int MARKS_PER_CHECKPOINT = 1_000;
 
-    /** The fields of a note that say which schemas its file is encoded with. */
+    /** The fields of a checkpoint that say which schemas its file is encoded with. */
     static final Map<RecordPart, String> SCHEMA_FIELDS =
             Map.of(RecordPart.VALUE, "schema", RecordPart.KEY, "key_schema");
 
@@ -64,7 +66,7 @@ final class LoadHistory {
     private final Deque<String> continued = new ArrayDeque<>();
     private final Set<String> loadedNames = new HashSet<>();
 
-    /** By the hash of the path. Notes up to release 0.4.0 have only the name. */
+    /** By the hash of the path. Checkpoints up to release 0.4.0 have only the name. */
     private final Map<String, LastLoad> lastLoads = new HashMap<>();
 
     private final Map<String, Instant> firstSeen = new HashMap<>();
@@ -73,8 +75,8 @@ final class LoadHistory {
     private UndatedLogs undated = new UndatedLogs();
     private ObjectNode offsets = JsonNodeFactory.instance.objectNode();
 
-    /** The notes of the first and the last part that each file had at each path, by their hash. */
-    private final Map<String, JsonNode> outerNotes = new LinkedHashMap<>();
+    /** The checkpoints of the first and the last part that each file had at each path, by their hash. */
+    private final Map<String, JsonNode> outerCheckpoints = new LinkedHashMap<>();
 
     /** The parts of a summary whose successors may be missing. */
     private final Set<String> cut = new HashSet<>();
@@ -89,7 +91,7 @@ final class LoadHistory {
         this(() -> {});
     }
 
-    /** @param readAll calls {@link #clear}, and gives this history all notes of its topic */
+    /** @param readAll calls {@link #clear}, and gives this history all checkpoints of its topic */
     LoadHistory(Runnable readAll) {
         this.readAll = readAll;
     }
@@ -97,12 +99,12 @@ final class LoadHistory {
     /**
      * The newest part of a path.
      *
-     * @param part empty for a note of release 0.3.0
+     * @param part empty for a checkpoint of release 0.3.0
      * @param fileBytes how much of the file was read for it
-     * @param times empty for a note of release 0.3.0
-     * @param modified empty for a note of release 0.3.0
-     * @param decision empty for a note of release 0.4.0 or older
-     * @param firstLine the value of {@link #FIRST_LINE}; empty for a note of release 0.12.0 or older
+     * @param times empty for a checkpoint of release 0.3.0
+     * @param modified empty for a checkpoint of release 0.3.0
+     * @param decision empty for a checkpoint of release 0.4.0 or older
+     * @param firstLine the value of {@link #FIRST_LINE}; empty for a checkpoint of release 0.12.0 or older
      */
     record LastLoad(
             Optional<Part> part,
@@ -114,13 +116,13 @@ final class LoadHistory {
 
     private record EncodedFile(int schemaId, String lastPart) {}
 
-    /** Returns the note that a file with this name exists. Files that were changed later may be its rotations. */
-    static ObjectNode seenNote(String file, Instant modified) {
+    /** Returns the checkpoint that a file with this name exists. Files that were changed later may be its rotations. */
+    static ObjectNode seenCheckpoint(String file, Instant modified) {
         return JsonNodeFactory.instance.objectNode().put("seen", file).put("modified", modified.toString());
     }
 
-    /** Returns the note that must be stored before the first record of a part. */
-    ObjectNode beginNote(Part part, String file, long fileBytes, Instant modified) {
+    /** Returns the checkpoint that must be stored before the first record of a part. */
+    ObjectNode beginCheckpoint(Part part, String file, long fileBytes, Instant modified) {
         return part.encode()
                 .put("siblings", childCount(part.from()))
                 .put("file", file)
@@ -128,54 +130,54 @@ final class LoadHistory {
                 .put("modified", modified.toString());
     }
 
-    /** Returns the note that all records with this hash are stored, so that a later run need not read them. */
-    static ObjectNode finishNote(String hash) {
+    /** Returns the checkpoint that all records with this hash are stored, so that a later run need not read them. */
+    static ObjectNode finishCheckpoint(String hash) {
         return JsonNodeFactory.instance.objectNode().put("records_sha256", hash).put("finished", true);
     }
 
-    /** Returns the note that the file belongs to its directory. The note of a part says that too. */
-    static ObjectNode originNote(CheckedFile file) {
-        return marksNote(Origin.keysOf(file));
+    /** Returns the checkpoint that the file belongs to its directory. The checkpoint of a part says that too. */
+    static ObjectNode originCheckpoint(CheckedFile file) {
+        return marksCheckpoint(Origin.keysOf(file));
     }
 
-    /** Returns the note after which {@link #hasMark} is true for these keys. */
-    static ObjectNode marksNote(List<String> keys) {
-        ObjectNode note = JsonNodeFactory.instance.objectNode();
-        keys.stream().map(OldFiles::mark).forEach(note.putArray("origin")::add);
-        return note;
+    /** Returns the checkpoint after which {@link #hasMark} is true for these keys. */
+    static ObjectNode marksCheckpoint(List<String> keys) {
+        ObjectNode checkpoint = JsonNodeFactory.instance.objectNode();
+        keys.stream().map(OldFiles::mark).forEach(checkpoint.putArray("origin")::add);
+        return checkpoint;
     }
 
-    /** Returns notes that give the state of this history to {@link #takeFromSummary}. */
+    /** Returns checkpoints that give the state of this history to {@link #takeFromSummary}. */
     List<JsonNode> summary() {
-        List<JsonNode> notes = new ArrayList<>();
+        List<JsonNode> checkpoints = new ArrayList<>();
         Set<String> leftOut = new HashSet<>(marks);
         Consumer<String> leaveOut = key -> leftOut.add(OldFiles.mark(key));
         Set<String> kept = new HashSet<>();
         Predicate<JsonNode> isOld = OldFiles.among(
-                outerNotes.values().stream().filter(note -> note.has("to")).toList(), this::isLastAtPath);
-        outerNotes.forEach((hash, note) -> {
-            ObjectNode copy = note.<ObjectNode>deepCopy().remove(List.of("topic_name", "topic_id"));
-            if (!note.has("to") || !isOld.test(note)) {
-                if (!note.has("old")) {
+                outerCheckpoints.values().stream().filter(checkpoint -> checkpoint.has("to")).toList(), this::isLastAtPath);
+        outerCheckpoints.forEach((hash, checkpoint) -> {
+            ObjectNode copy = checkpoint.<ObjectNode>deepCopy().remove(List.of("topic_name", "topic_id"));
+            if (!checkpoint.has("to") || !isOld.test(checkpoint)) {
+                if (!checkpoint.has("old")) {
                     copy.put("continued", children.containsKey(hash) || !isKnown(hash));
                 }
-                notes.add(copy);
-                kept.addAll(List.of(hash, note.path("file").asText()));
+                checkpoints.add(copy);
+                kept.addAll(List.of(hash, checkpoint.path("file").asText()));
                 return;
             }
-            OldFiles.keysOf(note).forEach(leaveOut);
-            if (isLastAtPath(note)) {
-                leaveOut.accept(pathOf(note));
+            OldFiles.keysOf(checkpoint).forEach(leaveOut);
+            if (isLastAtPath(checkpoint)) {
+                leaveOut.accept(pathOf(checkpoint));
             }
             // Without these, the file would give other records, and nothing would show that it is an old one.
-            if ((note.has("undated") || note.has("schema") || note.has("key_schema")) && !children.containsKey(hash)) {
-                notes.add(copy.retain("undated", "times", "modified", "schema", "key_schema")
+            if ((checkpoint.has("undated") || checkpoint.has("schema") || checkpoint.has("key_schema")) && !children.containsKey(hash)) {
+                checkpoints.add(copy.retain("undated", "times", "modified", "schema", "key_schema")
                         .put("old", hash));
             }
         });
         firstSeen.forEach((file, modified) -> {
             if (kept.contains(file) || !loadedNames.contains(file)) {
-                notes.add(0, seenNote(file, modified));
+                checkpoints.add(0, seenCheckpoint(file, modified));
             } else {
                 leaveOut.accept(file);
             }
@@ -184,31 +186,31 @@ final class LoadHistory {
             if (parts.containsKey(hash) && !kept.contains(hash)) {
                 leaveOut.accept(hash);
             } else {
-                notes.add(finishNote(hash));
+                checkpoints.add(finishCheckpoint(hash));
             }
         });
         for (Iterator<String> next = leftOut.iterator(); next.hasNext(); ) {
-            ObjectNode note = JsonNodeFactory.instance.objectNode().put("files", childCount(Optional.empty()));
-            for (ArrayNode some = note.putArray("marks"); next.hasNext() && some.size() < MARKS_PER_NOTE; ) {
+            ObjectNode checkpoint = JsonNodeFactory.instance.objectNode().put("files", childCount(Optional.empty()));
+            for (ArrayNode some = checkpoint.putArray("marks"); next.hasNext() && some.size() < MARKS_PER_CHECKPOINT; ) {
                 some.add(next.next());
             }
-            notes.add(note);
+            checkpoints.add(checkpoint);
         }
-        return notes;
+        return checkpoints;
     }
 
-    private static String pathOf(JsonNode note) {
-        return note.path("path_sha256").asText(note.path("file").asText());
+    private static String pathOf(JsonNode checkpoint) {
+        return checkpoint.path("path_sha256").asText(checkpoint.path("file").asText());
     }
 
-    private boolean isLastAtPath(JsonNode note) {
-        return Optional.ofNullable(lastLoads.get(pathOf(note)))
+    private boolean isLastAtPath(JsonNode checkpoint) {
+        return Optional.ofNullable(lastLoads.get(pathOf(checkpoint)))
                 .flatMap(LastLoad::part)
-                .filter(part -> part.to().hash().equals(note.at("/to/sha256").asText()))
+                .filter(part -> part.to().hash().equals(checkpoint.at("/to/sha256").asText()))
                 .isPresent();
     }
 
-    /** Reads all notes if the summary has left out something with one of these keys. */
+    /** Reads all checkpoints if the summary has left out something with one of these keys. */
     void recall(Stream<String> keys) {
         if (keys.anyMatch(this::hasMark)) {
             readAll.run();
@@ -223,51 +225,51 @@ final class LoadHistory {
         array.forEach(mark -> marks.add(mark.asText()));
     }
 
-    /** Returns whether a file ends with this part, and its note does not tell its directory. */
+    /** Returns whether a file ends with this part, and its checkpoint does not tell its directory. */
     boolean lacksOrigin(Part part) {
-        JsonNode note = outerNotes.get(part.to().hash());
-        return note != null && note.path("origin").isEmpty();
+        JsonNode checkpoint = outerCheckpoints.get(part.to().hash());
+        return checkpoint != null && checkpoint.path("origin").isEmpty();
     }
 
-    /** Returns whether the note of a file's first part has one of these keys of an {@link Origin}. */
+    /** Returns whether the checkpoint of a file's first part has one of these keys of an {@link Origin}. */
     boolean hasOrigin(Part part, List<String> keys) {
-        JsonNode note = outerNotes.get(part.to().hash());
+        JsonNode checkpoint = outerCheckpoints.get(part.to().hash());
         List<String> wanted = keys.stream().map(OldFiles::mark).toList();
-        return note != null
-                && note.path("origin").valueStream().map(JsonNode::asText).anyMatch(wanted::contains);
+        return checkpoint != null
+                && checkpoint.path("origin").valueStream().map(JsonNode::asText).anyMatch(wanted::contains);
     }
 
-    void takeFromSummary(JsonNode note) {
+    void takeFromSummary(JsonNode checkpoint) {
         isFromSummary = true;
-        if (note.has("to")) {
-            addPart(Part.decode(note), note);
-        } else if (note.has("old")) {
-            addReading(note.path("old").asText(), note);
-        } else if (note.has("marks")) {
-            addMarks(note.path("marks"));
-            children.put(ROOT, note.path("files").asInt());
+        if (checkpoint.has("to")) {
+            addPart(Part.decode(checkpoint), checkpoint);
+        } else if (checkpoint.has("old")) {
+            addReading(checkpoint.path("old").asText(), checkpoint);
+        } else if (checkpoint.has("marks")) {
+            addMarks(checkpoint.path("marks"));
+            children.put(ROOT, checkpoint.path("files").asInt());
         } else {
-            take(note);
+            take(checkpoint);
         }
-        if (note.path("continued").asBoolean()) {
+        if (checkpoint.path("continued").asBoolean()) {
             String hash =
-                    note.at("/to/sha256").asText(note.path("records_sha256").asText());
+                    checkpoint.at("/to/sha256").asText(checkpoint.path("records_sha256").asText());
             cut.add(hash);
             finished.add(hash);
             children.put(hash, 1);
         }
     }
 
-    /** Returns whether {@link #take} can tell if the note has won. */
-    boolean canJudge(JsonNode note) {
-        String parent = note.at("/from/sha256").asText(ROOT);
+    /** Returns whether {@link #take} can tell if the checkpoint has won. */
+    boolean canJudge(JsonNode checkpoint) {
+        String parent = checkpoint.at("/from/sha256").asText(ROOT);
         return !isFromSummary
                 || !(cut.contains(parent)
-                        || cut.contains(note.at("/to/sha256").asText())
+                        || cut.contains(checkpoint.at("/to/sha256").asText())
                         || (!parent.equals(ROOT) && !isKnown(parent)));
     }
 
-    /** Reads all notes if successors of the part may be missing, and returns whether it did. */
+    /** Reads all checkpoints if successors of the part may be missing, and returns whether it did. */
     boolean completeAfter(Part part) {
         if (!cut.contains(part.to().hash())) {
             return false;
@@ -277,7 +279,7 @@ final class LoadHistory {
     }
 
     void clear() {
-        List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerNotes)
+        List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerCheckpoints)
                 .forEach(Map::clear);
         List.of(finished, continued, loadedNames, cut, marks, release012Lines).forEach(Collection::clear);
         undated = new UndatedLogs();
@@ -285,63 +287,63 @@ final class LoadHistory {
         isFromSummary = false;
     }
 
-    void take(JsonNode note) {
-        String file = note.path("file").asText(note.path("seen").asText());
-        if (note.has("modified")) {
-            firstSeen.putIfAbsent(file, Instant.parse(note.path("modified").asText()));
+    void take(JsonNode checkpoint) {
+        String file = checkpoint.path("file").asText(checkpoint.path("seen").asText());
+        if (checkpoint.has("modified")) {
+            firstSeen.putIfAbsent(file, Instant.parse(checkpoint.path("modified").asText()));
         }
-        if (note.path("finished").asBoolean()) {
-            finished.add(note.path("records_sha256").asText());
-        } else if (note.has("to")) {
-            takePart(note);
-        } else if (note.has("producer_id")) {
-            takeWholeFile(file, note);
+        if (checkpoint.path("finished").asBoolean()) {
+            finished.add(checkpoint.path("records_sha256").asText());
+        } else if (checkpoint.has("to")) {
+            takePart(checkpoint);
+        } else if (checkpoint.has("producer_id")) {
+            takeWholeFile(file, checkpoint);
         } else {
-            addMarks(note.path("origin"));
+            addMarks(checkpoint.path("origin"));
         }
     }
 
-    private void takePart(JsonNode note) {
-        Part part = Part.decode(note);
+    private void takePart(JsonNode checkpoint) {
+        Part part = Part.decode(checkpoint);
         String parent = hashOf(part.from());
         if (isKnown(part.to().hash())
                 || (part.from().isPresent() && !isKnown(parent))
-                || note.path("siblings").asInt() != childCount(part.from())) {
+                || checkpoint.path("siblings").asInt() != childCount(part.from())) {
             return;
         }
-        addPart(part, note);
+        addPart(part, checkpoint);
     }
 
-    private void addPart(Part part, JsonNode note) {
-        String file = note.path("file").asText();
+    private void addPart(Part part, JsonNode checkpoint) {
+        String file = checkpoint.path("file").asText();
         String parent = hashOf(part.from());
-        JsonNode before = outerNotes.get(parent);
+        JsonNode before = outerCheckpoints.get(parent);
         if (before != null
                 && before.has("from")
-                && before.path("file").equals(note.path("file"))
-                && before.path("path_sha256").equals(note.path("path_sha256"))) {
-            outerNotes.remove(parent);
+                && before.path("file").equals(checkpoint.path("file"))
+                && before.path("path_sha256").equals(checkpoint.path("path_sha256"))) {
+            outerCheckpoints.remove(parent);
         }
-        addReading(part.to().hash(), note);
+        addReading(part.to().hash(), checkpoint);
         parts.put(part.to().hash(), part);
-        if (note.get("offsets") instanceof ObjectNode noted) {
-            offsets = noted;
+        if (checkpoint.get("offsets") instanceof ObjectNode checkpointed) {
+            offsets = checkpointed;
         }
-        addMarks(note.path("origin"));
-        Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
-        Instant modified = Instant.parse(note.path("modified").asText());
-        Optional<Decision> decision = Optional.ofNullable(note.get("decision")).map(Decision::decode);
+        addMarks(checkpoint.path("origin"));
+        Optional<TimeSpan> times = Optional.ofNullable(checkpoint.get("times")).map(TimeSpan::decode);
+        Instant modified = Instant.parse(checkpoint.path("modified").asText());
+        Optional<Decision> decision = Optional.ofNullable(checkpoint.get("decision")).map(Decision::decode);
         loadedNames.add(file);
         lastLoads.remove(file);
         lastLoads.put(
-                pathOf(note),
+                pathOf(checkpoint),
                 new LastLoad(
                         Optional.of(part),
-                        note.path("file_bytes").asLong(),
+                        checkpoint.path("file_bytes").asLong(),
                         times,
                         Optional.of(modified),
                         decision,
-                        Optional.ofNullable(note.get(FIRST_LINE)).map(JsonNode::asText)));
+                        Optional.ofNullable(checkpoint.get(FIRST_LINE)).map(JsonNode::asText)));
         int childCount = children.merge(parent, 1, Integer::sum);
         if (childCount == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
@@ -353,29 +355,29 @@ final class LoadHistory {
         }
     }
 
-    /** Takes the note, and what it says about how its file must be read. */
-    private void addReading(String hash, JsonNode note) {
-        outerNotes.put(hash, note);
+    /** Takes the checkpoint, and what it says about how its file must be read. */
+    private void addReading(String hash, JsonNode checkpoint) {
+        outerCheckpoints.put(hash, checkpoint);
         SCHEMA_FIELDS.values().stream()
-                .filter(note::has)
-                .map(field -> FileEncoder.Choice.decode(note.path(field)))
+                .filter(checkpoint::has)
+                .map(field -> FileEncoder.Choice.decode(checkpoint.path(field)))
                 .forEach(choice -> encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash)));
-        if (note.has(RELEASE_012_LINES)) {
-            release012Lines.add(note.path(RELEASE_012_LINES).asLong());
+        if (checkpoint.has(RELEASE_012_LINES)) {
+            release012Lines.add(checkpoint.path(RELEASE_012_LINES).asLong());
         }
-        if (note.has("undated")) {
+        if (checkpoint.has("undated")) {
             undated.take(
-                    note.path("undated"),
-                    TimeSpan.decode(note.path("times")),
-                    Instant.parse(note.path("modified").asText()));
+                    checkpoint.path("undated"),
+                    TimeSpan.decode(checkpoint.path("times")),
+                    Instant.parse(checkpoint.path("modified").asText()));
         }
     }
 
-    private void takeWholeFile(String file, JsonNode note) {
-        String hash = note.path("records_sha256").asText();
+    private void takeWholeFile(String file, JsonNode checkpoint) {
+        String hash = checkpoint.path("records_sha256").asText();
         if (!isKnown(hash)) {
-            outerNotes.put(hash, note);
-            wholeFiles.put(hash, Part.Producer.decode(note));
+            outerCheckpoints.put(hash, checkpoint);
+            wholeFiles.put(hash, Part.Producer.decode(checkpoint));
             lastLoads.put(
                     file,
                     new LastLoad(
@@ -403,7 +405,7 @@ final class LoadHistory {
         return prefix.map(Prefix::hash).orElse(ROOT);
     }
 
-    /** Returns the parts in the order of their notes. */
+    /** Returns the parts in the order of their checkpoints. */
     Collection<Part> parts() {
         return parts.values();
     }
@@ -431,7 +433,7 @@ final class LoadHistory {
                 .findFirst();
     }
 
-    /** Returns the loads of release 0.3.0 by their hash. Their notes do not say how many records they have. */
+    /** Returns the loads of release 0.3.0 by their hash. Their checkpoints do not say how many records they have. */
     Map<String, Part.Producer> wholeFiles() {
         return wholeFiles;
     }
@@ -491,13 +493,15 @@ final class LoadHistory {
                 .isPresent();
     }
 
-    /** Returns when the file was last changed before the first note about its name. */
+    /** Returns when the file was last changed before the first checkpoint about its name. */
     Optional<Instant> firstSeen(String file) {
         recall(Stream.of(file));
         return Optional.ofNullable(firstSeen.get(file));
     }
 
-    /** Returns whether the notes show that this file is a log with a writer: it was followed, or had another size. */
+    /**
+     * Returns whether the checkpoints show that this file is a log with a writer: it was followed, or had another size.
+     */
     boolean hasGrown(Path file, long bytes) {
         String name = SourceFile.name(file);
         return lastLoad(file)
@@ -507,11 +511,11 @@ final class LoadHistory {
 
     /** Returns whether a file of this log has got further records after its first load. */
     boolean wasContinued(Path log) {
-        return outerNotes.values().stream().filter(note -> note.has("from")).anyMatch(note -> {
-            String name = note.path("file").asText();
+        return outerCheckpoints.values().stream().filter(checkpoint -> checkpoint.has("from")).anyMatch(checkpoint -> {
+            String name = checkpoint.path("file").asText();
             return RotatedFiles.logName(name).equals(SourceFile.name(log))
                     && List.of(name, SourceFile.pathHash(log.resolveSibling(name)))
-                            .contains(pathOf(note));
+                            .contains(pathOf(checkpoint));
         });
     }
 

@@ -20,7 +20,7 @@ record LoadedOffsets(ObjectNode json) {
     /** Returns whether all these records come after the loaded source offsets, so that none of them has been loaded. */
     boolean areBefore(InputSummary records) {
         return json.has("ends")
-                && records.hasPlaces()
+                && records.hasPositions()
                 && records.offsets().entrySet().stream()
                         .allMatch(range -> range.getValue().getMin()
                                 >= json.at("/ends/" + range.getKey()).asLong());

@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 
 /** Writes the records of files that a topic does not have yet. Used by one thread at a time. */
 final class Loader {
-    /** Each attempt but the last has lost against a note of another run. */
+    /** Each attempt but the last has lost against a checkpoint of another run. */
     private static final int MAX_ATTEMPTS = 1_000;
 
     private final ApiClient api;
     private final TargetTopic topic;
-    private final LoadNotes notes;
+    private final LoadCheckpoints checkpoints;
     private final LoadHistory history;
     private final boolean again;
     private final boolean hasNewRows;
@@ -33,7 +33,7 @@ final class Loader {
     private final FileSchemas.OfCommand schemas;
     private final DeletedRecords deleted;
     private final FutureTimes futureTimes;
-    private final Pace pace;
+    private final LoadClock clock;
     private final Report report;
 
     /** The producer of the last part that this run has begun. It is idle once all records of that part are stored. */
@@ -55,7 +55,7 @@ final class Loader {
         }
     }
 
-    /** Thrown if the topic has a record of the file that the notes do not know. */
+    /** Thrown if the topic has a record of the file that the checkpoints do not know. */
     static final class DoubledException extends CommandFailure {
         private static final long serialVersionUID = 1L;
 
@@ -83,39 +83,42 @@ final class Loader {
             Optional<EqualRows> equalRows,
             Partitioning partitioning,
             FileSchemas.OfCommand schemas,
-            Pace pace,
+            LoadClock clock,
             Report report) {
         this.equalRows = equalRows;
         this.api = api;
         this.topic = topic;
-        this.notes = new LoadNotes(api, topic);
-        this.history = notes.history();
+        this.checkpoints = new LoadCheckpoints(api, topic);
+        this.history = checkpoints.history();
         this.again = again;
         this.hasNewRows = equalRows.equals(Optional.of(EqualRows.NEW));
         this.partitioning = partitioning;
         this.schemas = schemas;
         this.deleted = new DeletedRecords(api, topic);
-        this.futureTimes = new FutureTimes(topic, pace, report);
-        this.pace = pace;
+        this.futureTimes = new FutureTimes(topic, clock, report);
+        this.clock = clock;
         this.report = report;
     }
 
-    LoadNotes notes() {
-        return notes;
+    LoadCheckpoints checkpoints() {
+        return checkpoints;
     }
 
     FutureTimes futureTimes() {
         return futureTimes;
     }
 
-    /** Throws if the file must not be loaded. Returns empty if the notes show at once that all its records are stored. */
-    Optional<Comparison> plan(CheckedFile file) {
+    /**
+     * Throws if the file must not be loaded. Returns empty if the checkpoints show at once that all its records are
+     * stored.
+     */
+    Optional<CheckpointComparison> plan(CheckedFile file) {
         partitioning.requireFits(file.summary(), topic.partitions());
         if (history.isFinished(file.hashes().all())) {
             requireSamePartitioning(file);
             return Optional.empty();
         }
-        Comparison comparison = Comparison.of(file, history);
+        CheckpointComparison comparison = CheckpointComparison.of(file, history);
         comparison.loaded().map(Part::producer).ifPresent(partitioning::requireSameAs);
         if (!again && !hasNewRows && !file.hashes().first().hasOwnTime()) {
             requireNoRowsOfSnapshot(file, comparison);
@@ -170,11 +173,11 @@ final class Loader {
     }
 
     /** A snapshot has hashes of its own, so a comparison misses it, and goes on from an earlier file. */
-    private void requireNoRowsOfSnapshot(CheckedFile file, Comparison comparison) {
+    private void requireNoRowsOfSnapshot(CheckedFile file, CheckpointComparison comparison) {
         long repeated = history.lastLoad(file.source().path())
                         .filter(last -> last.part().filter(history::lacksOrigin).isPresent())
                         .flatMap(LoadHistory.LastLoad::modified)
-                        .map(modified -> Comparison.loadedRecords(file.asSnapshotOf(modified), history))
+                        .map(modified -> CheckpointComparison.loadedRecords(file.asSnapshotOf(modified), history))
                         .orElse(0L)
                 - comparison.loaded().map(part -> part.to().records()).orElse(0L);
         if (repeated > 0) {
@@ -212,7 +215,7 @@ final class Loader {
         report.written(file, namesFile, topic.name(), written);
     }
 
-    /** The later files of a feed are its own, whatever other directories have. */
+    /** The later files of a followed log are its own, whatever other directories have. */
     void takeEqualRowsAsNew() {
         if (equalRows.isEmpty()) {
             equalRows = Optional.of(EqualRows.NEW);
@@ -224,7 +227,7 @@ final class Loader {
      * grown, or the next snapshot. Only the name of a log, or earlier growth, decides that without the user.
      */
     CheckedFile identify(CheckedFile checked) {
-        CheckedFile file = identifyByPlace(identifyAmongDirectories(checked));
+        CheckedFile file = identifyByPosition(identifyAmongDirectories(checked));
         Path log = file.source().log();
         boolean isKnownLog = SourceFile.name(log).endsWith(".log") && history.knows(SourceFile.name(log));
         if (file.hashes().first().hasOwnTime()
@@ -232,7 +235,7 @@ final class Loader {
                 || history.isLastLoad(file)) {
             return file;
         }
-        Comparison comparison = Comparison.of(file, history);
+        CheckpointComparison comparison = CheckpointComparison.of(file, history);
         boolean mayGrow = equalRows.isEmpty()
                 && !file.source().isPipe()
                 && (file.name().endsWith(".log") || history.wasContinued(log) || hasLinesOfOlderRelease(file));
@@ -255,7 +258,10 @@ final class Loader {
                         .isPresent();
     }
 
-    /** Equal rows in another directory can be a copy, or those of another machine. The notes keep the user's answer. */
+    /**
+     * Equal rows in another directory can be a copy, or those of another machine. The checkpoints keep the user's
+     * answer.
+     */
     private CheckedFile identifyAmongDirectories(CheckedFile checked) {
         CheckedFile file = checked.asKnownTo(history);
         Origin origin = Origin.of(file);
@@ -266,7 +272,7 @@ final class Loader {
                 || (equalRows.isEmpty() && isArchived(file))) {
             return file;
         }
-        Comparison comparison = Comparison.of(file, history);
+        CheckpointComparison comparison = CheckpointComparison.of(file, history);
         if (comparison.loaded().filter(history::lacksOrigin).isPresent() || !hasEqualRows(file, comparison)) {
             return file;
         }
@@ -277,28 +283,31 @@ final class Loader {
         if (equalRows.get() == EqualRows.NEW) {
             return file.withSalt(origin.directory());
         }
-        notes.write(LoadHistory.originNote(file));
+        checkpoints.write(LoadHistory.originCheckpoint(file));
         return file;
     }
 
-    /** Up to release 0.11.0, notes have no offsets. An export that begins like such a file can be that file, or a later one. */
-    private CheckedFile identifyByPlace(CheckedFile file) {
-        if (file.place().isEmpty() || history.hasMark(Origin.exported(file))) {
+    /**
+     * Up to release 0.11.0, checkpoints have no offsets. An export that begins like such a file can be that file, or a
+     * later one.
+     */
+    private CheckedFile identifyByPosition(CheckedFile file) {
+        if (file.position().isEmpty() || history.hasMark(Origin.exported(file))) {
             return file;
         }
         history.recall(OldFiles.keysOf(file.hashes()));
         Optional<List<Long>> starts = history.firstProducerOf(file.hashes()).map(Part.Producer::startOffsets);
-        if (starts.isEmpty() || !hasEqualRows(file, Comparison.of(file, history))) {
+        if (starts.isEmpty() || !hasEqualRows(file, CheckpointComparison.of(file, history))) {
             return file;
         }
         List<Long> copy = starts.get();
-        // A copy never has higher offsets than its source, so a later export begins behind the loaded file's place.
+        // A copy never has higher offsets than its source, so a later export begins behind the loaded file's position.
         boolean isSame = history.isLastLoad(file)
                 || file.summary().offsets().entrySet().stream()
                         .allMatch(range -> range.getValue().getMin()
                                 == (range.getKey() < copy.size() ? copy.get(Math.max(0, range.getKey())) : 0L));
         if (!isSame && hasNewRows && again) { // A script can have --equal-rows new for other reasons.
-            return file.withSalt(file.place());
+            return file.withSalt(file.position());
         }
         if (!isSame && !equalRows.equals(Optional.of(EqualRows.LOADED))) {
             throw new EqualRowsException(
@@ -306,7 +315,7 @@ final class Loader {
                             + " as new also requires --again, once.",
                     "from different offsets, like the next file of a cursor");
         }
-        notes.write(LoadHistory.originNote(file));
+        checkpoints.write(LoadHistory.originCheckpoint(file));
         return file;
     }
 
@@ -316,7 +325,7 @@ final class Loader {
         return !log.endsWith(file.name()) && history.knows(SourceFile.name(log)) && !Files.exists(log);
     }
 
-    private boolean hasEqualRows(CheckedFile file, Comparison comparison) {
+    private boolean hasEqualRows(CheckedFile file, CheckpointComparison comparison) {
         return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
     }
 
@@ -325,12 +334,12 @@ final class Loader {
             return;
         }
         partitioning.requireFits(records, topic.partitions());
-        topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), pace.now());
+        topic.requireKeeps(records, futureTimes.newestStoredMs(file, records), clock.now());
         // At the first load of a log, the user can still choose another topic. Later, one old line must not end it.
         if (file.isFollowedLog() && history.lastLoad(file.source().log()).isPresent()) {
             warnIfOld(file, records);
         } else {
-            topic.requireRetains(records, pace.now());
+            topic.requireRetains(records, clock.now());
         }
         if (!file.isFollowedLog()) {
             topic.requireFitsLargestRecord(records);
@@ -338,7 +347,7 @@ final class Loader {
     }
 
     private void warnIfOld(CheckedFile file, InputSummary records) {
-        if (!hasOldRecord && topic.expiresSoon(records, pace.now())) {
+        if (!hasOldRecord && topic.expiresSoon(records, clock.now())) {
             hasOldRecord = true;
             report.warn(
                     file.source().path(),
@@ -349,19 +358,19 @@ final class Loader {
     }
 
     /** Stores all records of the file, and returns how many this run has written. */
-    long load(CheckedFile file, Optional<Comparison> firstPlan) {
+    long load(CheckedFile file, Optional<CheckpointComparison> firstPlan) {
         long written = 0;
-        Optional<Comparison> plan = firstPlan;
+        Optional<CheckpointComparison> plan = firstPlan;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            // Each new note can be that of another directory.
-            CheckedFile own = identifyByPlace(identifyAmongDirectories(file));
+            // Each new checkpoint can be that of another directory.
+            CheckedFile own = identifyByPosition(identifyAmongDirectories(file));
             if (!own.hashes().equals(file.hashes())) {
                 return written + load(own, plan(own));
             }
             if (plan.isEmpty() || history.isFinished(file.hashes().all())) {
                 return written;
             }
-            Comparison comparison = plan.get();
+            CheckpointComparison comparison = plan.get();
             Optional<Part> loaded = comparison.loaded();
             if (comparison.isOutdated()) {
                 plan = plan(file);
@@ -373,7 +382,7 @@ final class Loader {
             } else if (isOlderCopy(file, comparison)) {
                 requireSamePartitioning(file);
                 finish(file.hashes().all());
-            } else if (hasNewNotesAboutDoubles(file, comparison)) {
+            } else if (hasNewCheckpointsAboutDoubles(file, comparison)) {
                 plan = plan(file);
             } else {
                 Optional<Part> begun =
@@ -387,14 +396,14 @@ final class Loader {
     }
 
     /** Throws if the topic has one of the new records, unless another run has just begun and may have written it. */
-    private boolean hasNewNotesAboutDoubles(CheckedFile file, Comparison comparison) {
+    private boolean hasNewCheckpointsAboutDoubles(CheckedFile file, CheckpointComparison comparison) {
         long loaded = comparison.loaded().map(part -> part.to().records()).orElse(0L);
         Optional<Long> line = doubledLine(file, file::read, loaded, comparison.newRecords());
         if (line.isEmpty()) {
             return false;
         }
         int knownParts = history.parts().size();
-        notes.readNew();
+        checkpoints.readNew();
         if (history.parts().size() == knownParts) {
             throw new DoubledException("The topic " + topic.name()
                     + ", or an earlier line of the file, already has the record of line " + line.get()
@@ -427,7 +436,7 @@ final class Loader {
                         .find(records, loaded, rest));
     }
 
-    private boolean isOlderCopy(CheckedFile file, Comparison comparison) {
+    private boolean isOlderCopy(CheckedFile file, CheckpointComparison comparison) {
         List<OlderCopy.Verdict> verdicts = comparison.longerParts().stream()
                 .map(part -> new OlderCopy(file, part)
                         .compare(api, topic, history.isFinished(part.to().hash())))
@@ -442,7 +451,8 @@ final class Loader {
     }
 
     /**
-     * Notes a part that ends with the last hashed record. Returns empty if the note of another run came first.
+     * Writes a checkpoint for a part that ends with the last hashed record. Returns empty if the checkpoint of another
+     * run came first.
      *
      * @param from a prefix whose records are all stored. The caller has made sure that no known part after it has the
      *     new records.
@@ -450,22 +460,22 @@ final class Loader {
     Optional<Part> begin(
             CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, InputSummary records) {
         Part part = Part.of(from, hashes, file.growth(), nextProducer(file));
-        ObjectNode note =
-                history.beginNote(part, file.name(), fileBytes, file.source().modified());
-        note.put("path_sha256", SourceFile.pathHash(file.source().path()));
-        note.put(LoadHistory.FIRST_LINE, OldFiles.mark(file.content().firstLine()));
-        note.setAll(LoadHistory.originNote(file));
-        note.set("decision", file.content().decision().encode());
-        note.set("times", TimeSpan.of(hashes).encode());
-        if (records.hasPlaces()) {
-            note.set("offsets", history.offsets().checkpointFor(part, records));
+        ObjectNode checkpoint =
+                history.beginCheckpoint(part, file.name(), fileBytes, file.source().modified());
+        checkpoint.put("path_sha256", SourceFile.pathHash(file.source().path()));
+        checkpoint.put(LoadHistory.FIRST_LINE, OldFiles.mark(file.content().firstLine()));
+        checkpoint.setAll(LoadHistory.originCheckpoint(file));
+        checkpoint.set("decision", file.content().decision().encode());
+        checkpoint.set("times", TimeSpan.of(hashes).encode());
+        if (records.hasPositions()) {
+            checkpoint.set("offsets", history.offsets().checkpointFor(part, records));
         }
         if (file.content().options().release012Lines() > 0) {
-            note.put(LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());
+            checkpoint.put(LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());
         }
-        UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
-        file.schemas().forEach((encoded, schema) -> note.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
-        notes.write(note);
+        UndatedLogs.describe(file).ifPresent(description -> checkpoint.set("undated", description));
+        file.schemas().forEach((encoded, schema) -> checkpoint.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
+        checkpoints.write(checkpoint);
         return history.part(part.to().hash()).filter(part::equals);
     }
 
@@ -521,7 +531,7 @@ final class Loader {
      */
     long write(CheckedFile file, Part part, Consumer<CheckedFile.RecordSink> records) {
         futureTimes.beginPart();
-        try (BatchSender sender = new BatchSender(api, topic, part.producer(), pace.clock())) {
+        try (BatchSender sender = new BatchSender(api, topic, part.producer(), clock.source())) {
             records.accept((number, record) -> part.share(number, record).ifPresent(share -> {
                 part.from()
                         .filter(from -> from.records() == number)
@@ -569,6 +579,6 @@ final class Loader {
     }
 
     void finish(String hash) {
-        notes.write(LoadHistory.finishNote(hash));
+        checkpoints.write(LoadHistory.finishCheckpoint(hash));
     }
 }

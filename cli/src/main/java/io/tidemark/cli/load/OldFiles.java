@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Tells which files a summary leaves out, and how a run notices that it has to do with one of them. */
 final class OldFiles {
-    private static final int RECENT_NOTES = 20;
+    private static final int RECENT_CHECKPOINTS = 20;
     private static final Pattern DATE_IN_NAME = Pattern.compile("\\d[\\d._T-]{5,}");
 
     private OldFiles() {}
@@ -31,38 +31,40 @@ final class OldFiles {
                 "at " + file.first().record().timestampMs());
     }
 
-    /** Returns the keys of a note. A part with one record is also known by its time, because that record can grow. */
-    static Stream<String> keysOf(JsonNode note) {
-        return allKeys(note).limit(note.path("milestones").isEmpty() ? 2 : 1);
+    /**
+     * Returns the keys of a checkpoint. A part with one record is also known by its time, because that record can grow.
+     */
+    static Stream<String> keysOf(JsonNode checkpoint) {
+        return allKeys(checkpoint).limit(checkpoint.path("milestones").isEmpty() ? 2 : 1);
     }
 
-    private static Stream<String> allKeys(JsonNode note) {
+    private static Stream<String> allKeys(JsonNode checkpoint) {
         return Stream.of(
                 "begins "
-                        + note.at("/milestones/0").asText(note.at("/to/sha256").asText()),
-                "at " + note.at("/times/first").asText(note.at("/to/sha256").asText()));
+                        + checkpoint.at("/milestones/0").asText(checkpoint.at("/to/sha256").asText()),
+                "at " + checkpoint.at("/times/first").asText(checkpoint.at("/to/sha256").asText()));
     }
 
     /**
-     * Returns the test for a note of an old file. A file is not old if it has a recent note, or is the last one at its
-     * path and no name with another date has followed.
+     * Returns the test for a checkpoint of an old file. A file is not old if it has a recent checkpoint, or is the last
+     * one at its path and no name with another date has followed.
      *
-     * @param notes the notes of parts, in their order
+     * @param checkpoints the checkpoints of parts, in their order
      */
-    static Predicate<JsonNode> among(Collection<JsonNode> notes, Predicate<JsonNode> isLastAtPath) {
+    static Predicate<JsonNode> among(Collection<JsonNode> checkpoints, Predicate<JsonNode> isLastAtPath) {
         Map<String, String> newestNames = new HashMap<>();
-        notes.forEach(note -> newestNames.put(
-                DATE_IN_NAME.matcher(note.path("file").asText()).replaceAll("*"),
-                note.path("file").asText()));
+        checkpoints.forEach(checkpoint -> newestNames.put(
+                DATE_IN_NAME.matcher(checkpoint.path("file").asText()).replaceAll("*"),
+                checkpoint.path("file").asText()));
         Set<String> names = Set.copyOf(newestNames.values());
         Set<String> inUse = new HashSet<>();
         Stream.concat(
-                        notes.stream().skip(Math.max(0, notes.size() - RECENT_NOTES)),
-                        notes.stream()
+                        checkpoints.stream().skip(Math.max(0, checkpoints.size() - RECENT_CHECKPOINTS)),
+                        checkpoints.stream()
                                 .filter(isLastAtPath)
-                                .filter(note -> names.contains(note.path("file").asText())))
+                                .filter(checkpoint -> names.contains(checkpoint.path("file").asText())))
                 .flatMap(OldFiles::allKeys)
                 .forEach(inUse::add);
-        return note -> keysOf(note).noneMatch(inUse::contains);
+        return checkpoint -> keysOf(checkpoint).noneMatch(inUse::contains);
     }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds out whether a file that ends inside a part has the records of that part. No note has a hash for this place, so
- * it compares the file with the stored records.
+ * Finds out whether a file that ends inside a part has the records of that part. No checkpoint has a hash for this
+ * position, so it compares the file with the stored records.
  */
 final class OlderCopy {
     enum Verdict {
@@ -48,7 +48,9 @@ final class OlderCopy {
         }
     }
 
-    /** The hashes of the notes cover the times. Here they are left out, because a time can be that of the load. */
+    /**
+     * The hashes of the checkpoints cover the times. Here they are left out, because a time can be that of the load.
+     */
     private static InputRecord withoutTime(Optional<Bytes> key, Optional<Bytes> value, List<RecordHeader> headers) {
         return new InputRecord(0, new NewRecord(0, key, value, headers), false);
     }

@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys by which the notes tell in which directories a first line was loaded. They stay equal when a file grows or
- * is renamed. Notes have only their {@link OldFiles#mark marks}; those of pipes, and up to release 0.4.0, have none.
+ * The keys by which the checkpoints tell in which directories a first line was loaded. They stay equal when a file
+ * grows or is renamed. Checkpoints have only their {@link OldFiles#mark marks}; those of pipes, and up to release
+ * 0.4.0, have none.
  *
- * <p>Hashes lack the offsets of an export. So the first export with a beginning gets the plain hashes, and each that has
- * an equal first record at another place gets that place as its salt.
+ * <p>Hashes lack the offsets of an export. So the first export with a beginning gets the plain hashes, and each that
+ * has an equal first record at another position gets that position as its salt.
  */
 record Origin(String beginning, String directory) {
     static Origin of(CheckedFile file) {
@@ -30,14 +31,14 @@ record Origin(String beginning, String directory) {
         return beginning + "\nsalted in " + directory;
     }
 
-    /** Returns the key that says: the notes know the place of an export with this first record. */
+    /** Returns the key that says: the checkpoints know the position of an export with this first record. */
     static String exported(CheckedFile file) {
         RecordHashes first = new RecordHashes();
         first.add(file.hashes().first());
         return "exported " + first.all();
     }
 
-    /** Returns the keys for a note about this file. */
+    /** Returns the keys for a checkpoint about this file. */
     static List<String> keysOf(CheckedFile file) {
         Origin origin = of(file);
         String salt = file.hashes().salt();
@@ -47,8 +48,8 @@ record Origin(String beginning, String directory) {
         } else if (salt.isEmpty() && !file.source().isPipe()) {
             keys.addAll(List.of(origin.beginning, origin.plain()));
         }
-        if (!file.place().isEmpty()) {
-            keys.addAll(List.of(exported(file), exported(file) + (salt.equals(file.place()) ? "" : file.place())));
+        if (!file.position().isEmpty()) {
+            keys.addAll(List.of(exported(file), exported(file) + (salt.equals(file.position()) ? "" : file.position())));
         }
         return keys;
     }

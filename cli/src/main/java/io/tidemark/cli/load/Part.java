@@ -65,18 +65,18 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
             return input.record().partitionByKey(partitions).orElse((int) ((number - 1) % partitions));
         }
 
-        static Producer decode(JsonNode note) {
+        static Producer decode(JsonNode checkpoint) {
             return new Producer(
-                    note.path("producer_id").asLong(),
-                    note.path("producer_epoch").shortValue(),
-                    note.path("start_offsets")
+                    checkpoint.path("producer_id").asLong(),
+                    checkpoint.path("producer_epoch").shortValue(),
+                    checkpoint.path("start_offsets")
                             .valueStream()
                             .map(JsonNode::asLong)
                             .toList(),
-                    note.path("keeps_partitions").asBoolean(),
-                    note.path("splits_mixed_lines").asBoolean(),
-                    note.has("max_record_bytes")
-                            ? OptionalInt.of(note.path("max_record_bytes").asInt())
+                    checkpoint.path("keeps_partitions").asBoolean(),
+                    checkpoint.path("splits_mixed_lines").asBoolean(),
+                    checkpoint.has("max_record_bytes")
+                            ? OptionalInt.of(checkpoint.path("max_record_bytes").asInt())
                             : OptionalInt.empty());
         }
     }
@@ -123,34 +123,34 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
     }
 
     ObjectNode encode() {
-        ObjectNode note = JsonNodeFactory.instance.objectNode();
-        // Release 0.3.0 writes a whole file for a note with records_sha256, so a later part must not have it.
-        from.ifPresentOrElse(prefix -> note.set("from", prefix.encode()), () -> note.put("records_sha256", to.hash()));
-        note.set("to", to.encode());
-        ObjectNode hashes = note.putObject("milestones");
+        ObjectNode checkpoint = JsonNodeFactory.instance.objectNode();
+        // Release 0.3.0 writes a whole file for a checkpoint with records_sha256, so a later part must not have it.
+        from.ifPresentOrElse(prefix -> checkpoint.set("from", prefix.encode()), () -> checkpoint.put("records_sha256", to.hash()));
+        checkpoint.set("to", to.encode());
+        ObjectNode hashes = checkpoint.putObject("milestones");
         milestones.forEach((position, hash) -> hashes.put(position.toString(), hash));
-        note.put("producer_id", producer.id()).put("producer_epoch", producer.epoch());
-        producer.startOffsets().forEach(note.putArray("start_offsets")::add);
+        checkpoint.put("producer_id", producer.id()).put("producer_epoch", producer.epoch());
+        producer.startOffsets().forEach(checkpoint.putArray("start_offsets")::add);
         if (producer.keepsPartitions()) {
-            note.put("keeps_partitions", true);
+            checkpoint.put("keeps_partitions", true);
         }
         if (producer.splitsMixedLines()) {
-            note.put("splits_mixed_lines", true);
+            checkpoint.put("splits_mixed_lines", true);
         }
-        producer.maxRecordBytes().ifPresent(bytes -> note.put("max_record_bytes", bytes));
-        return note;
+        producer.maxRecordBytes().ifPresent(bytes -> checkpoint.put("max_record_bytes", bytes));
+        return checkpoint;
     }
 
-    static Part decode(JsonNode note) {
+    static Part decode(JsonNode checkpoint) {
         SortedMap<Integer, String> milestones = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> milestone : note.path("milestones").properties()) {
+        for (Map.Entry<String, JsonNode> milestone : checkpoint.path("milestones").properties()) {
             milestones.put(
                     Integer.parseInt(milestone.getKey()), milestone.getValue().asText());
         }
         return new Part(
-                Optional.ofNullable(note.get("from")).map(Prefix::decode),
-                Prefix.decode(note.path("to")),
+                Optional.ofNullable(checkpoint.get("from")).map(Prefix::decode),
+                Prefix.decode(checkpoint.path("to")),
                 milestones,
-                Producer.decode(note));
+                Producer.decode(checkpoint));
     }
 }

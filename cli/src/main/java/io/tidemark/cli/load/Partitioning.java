@@ -19,7 +19,7 @@ enum Partitioning {
         }
     }
 
-    /** Throws unless each record has a place in a topic with so many partitions. */
+    /** Throws unless each record has a partition in a topic with so many partitions. */
     void requireFits(InputSummary records, int partitions) {
         if (this == BY_KEY) {
             return;

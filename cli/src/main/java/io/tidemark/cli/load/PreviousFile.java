@@ -76,7 +76,7 @@ final class PreviousFile {
             if (last.firstLine().isPresent() && !last.firstLine().get().equals(firstLine)) {
                 return false;
             }
-            return Comparison.beginsWith(pass.quiet().checkEnded(file), last, history);
+            return CheckpointComparison.beginsWith(pass.quiet().checkEnded(file), last, history);
         } catch (InputException | FileBytes.ChangedException _) {
             return false;
         }

@@ -54,7 +54,7 @@ final class RotatedFiles {
     private final Path directory;
     private final String stem;
     private final Pattern names;
-    private final LoadNotes notes;
+    private final LoadCheckpoints checkpoints;
 
     /** The directories that are listed at each look. A search of all of them would cost too much for that. */
     private final Set<Path> watched = new HashSet<>();
@@ -71,11 +71,11 @@ final class RotatedFiles {
         }
     }
 
-    RotatedFiles(Path log, LoadNotes notes) {
+    RotatedFiles(Path log, LoadCheckpoints checkpoints) {
         String name = SourceFile.name(log);
         int dot = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
         this.log = log;
-        this.notes = notes;
+        this.checkpoints = checkpoints;
         this.directory = log.toAbsolutePath().resolveSibling("");
         this.stem = name.substring(0, dot);
         watched.add(directory);
@@ -169,10 +169,10 @@ final class RotatedFiles {
                 .forEach(watched::add);
     }
 
-    /** Notes that a rotated file of the log has this path. Returns whether that identifies the later ones. */
+    /** Records that a rotated file of the log has this path. Returns whether that identifies the later ones. */
     boolean learnName(Path file) {
         if (!isRotation(file)) {
-            notes.write(LoadHistory.marksNote(List.of(keyOf(file))));
+            checkpoints.write(LoadHistory.marksCheckpoint(List.of(keyOf(file))));
         }
         return !isAnonymous(file);
     }
@@ -180,7 +180,7 @@ final class RotatedFiles {
     private boolean isRotation(Path file) {
         boolean isUnmistakable = directory.equals(file.getParent())
                 && names.matcher(SourceFile.name(file)).matches();
-        return isUnmistakable || notes.history().hasMark(keyOf(file));
+        return isUnmistakable || checkpoints.history().hasMark(keyOf(file));
     }
 
     /** Returns a key that is equal for the paths that differ only in numbers and compression. */

@@ -70,7 +70,7 @@ final class SourceFile implements AutoCloseable {
         return String.valueOf(path.getFileName());
     }
 
-    /** Returns what notes say in place of the path, because all users of {@code load} can read them. */
+    /** Returns what checkpoints say in place of the path, because all users of {@code load} can read them. */
     static String pathHash(Path path) {
         return RecordHashes.of(Bytes.utf8(
                 (path.equals(STANDARD_INPUT) ? path : path.toAbsolutePath().normalize()).toString()));

@@ -29,7 +29,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     /** A record that expires sooner would be gone before anyone has read it. */
     private static final Duration MIN_LIFE = Duration.ofHours(1);
 
-    /** The notes of loads belong to the id of a topic, so no run can continue in a new one with the same name. */
+    /** The checkpoints of loads belong to the id of a topic, so no run can continue in a new one with the same name. */
     static final class DeletedException extends CommandFailure {
         private static final long serialVersionUID = 1L;
 
@@ -40,10 +40,13 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         }
     }
 
-    /** Returns the configs of a new topic that keeps the records of these files. A later line of a feed can have any time. */
-    static Map<String, String> configsFor(List<InputSummary> files, boolean isFeed, Instant now) {
+    /**
+     * Returns the configs of a new topic that keeps the records of these files. A later line of a followed log can have
+     * any time.
+     */
+    static Map<String, String> configsFor(List<InputSummary> files, boolean isFollowing, Instant now) {
         Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", "-1"));
-        if (isFeed || files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
+        if (isFollowing || files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
             configs.put(FUTURE_LIMIT, Long.toString(Long.MAX_VALUE));
         }
         long largestBytes =

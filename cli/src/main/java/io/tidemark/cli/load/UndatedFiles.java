@@ -31,7 +31,9 @@ final class UndatedFiles {
                 || one.milestones().stream().skip(2).anyMatch(other.milestones()::contains);
     }
 
-    /** Throws if the files, the oldest first, can be dated in another way. The notes settle that for a known log. */
+    /**
+     * Throws if the files, the oldest first, can be dated in another way. The checkpoints settle that for a known log.
+     */
     static void requireClearOrder(List<CheckedFile> checked, LoadHistory history) {
         List<CheckedFile> files =
                 checked.stream().filter(CheckedFile::isUndated).toList();

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the notes say about logs whose times have no year or no date. --year and --date fit only the file that the user
- * has seen. The next file of the log goes on where that one ended, and each file keeps the start that it once got.
+ * What the checkpoints say about logs whose times have no year or no date. --year and --date fit only the file that the
+ * user has seen. The next file of the log goes on where that one ended, and each file keeps the start that it once got.
  */
 final class UndatedLogs {
     /** Files of many days can have the same first line. Only so many of their starts are kept. */
@@ -32,7 +32,7 @@ final class UndatedLogs {
 
     private record End(Instant time, String option, Instant modified) {}
 
-    /** Returns what a note about this file must say, if its times have no year or no date. */
+    /** Returns what a checkpoint about this file must say, if its times have no year or no date. */
     static Optional<ObjectNode> describe(CheckedFile file) {
         return firstLineOf(file)
                 .map(hash -> JsonNodeFactory.instance

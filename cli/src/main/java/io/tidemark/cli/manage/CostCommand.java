@@ -67,7 +67,7 @@ public final class CostCommand implements Runnable {
             printCapacity(cost);
         }
         printClients(cost.clients());
-        printCeiling(cost);
+        printCap(cost);
     }
 
     private Cost ask() {
@@ -156,11 +156,11 @@ public final class CostCommand implements Runnable {
                 .forEach(cause -> listing.note(cause + ": " + EARLY_CAUSES.get(cause) + "."));
     }
 
-    private void printCeiling(Cost cost) {
-        Cost.Ceiling ceiling = cost.ceiling();
-        if (ceiling.savedDollarsPerMonth().doubleValue() > 0) {
+    private void printCap(Cost cost) {
+        Cost.Cap cap = cost.ceiling();
+        if (cap.savedDollarsPerMonth().doubleValue() > 0) {
             listing.note("");
-            listing.note("A cap on early flushes would save about $" + dollars(ceiling.savedDollarsPerMonth())
+            listing.note("A cap on early flushes would save about $" + dollars(cap.savedDollarsPerMonth())
                     + " a month: set --max-early-flushes 0, or server.max_early_flushes in the module.");
             listing.note("The slowed clients would then get responses only once per commit interval.");
         }

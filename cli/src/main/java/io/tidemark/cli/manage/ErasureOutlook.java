@@ -13,7 +13,10 @@ import java.util.Map;
 
 /** Says when the bytes of an erased key are gone, and what keeps them, in one line for each thing. */
 record ErasureOutlook(ApiClient api, String topic, Map<String, String> configs) {
-    /** An order waits at most a day after the pass before it, and maintenance needs four days after a pass is due. */
+    /**
+     * An erasure request waits at most a day after the pass before it, and maintenance needs four days after a pass is
+     * due.
+     */
     private static final Duration MAINTENANCE = Duration.ofDays(5);
 
     private static final Duration NEVER = Duration.ofDays(100 * 365);

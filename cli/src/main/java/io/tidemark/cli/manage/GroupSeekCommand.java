@@ -5,7 +5,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.TypedOffset;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.ConsumerGroup;
 import io.tidemark.wire.ConsumerGroupOffsetList;
 import io.tidemark.wire.ConsumerLag;
@@ -94,7 +94,7 @@ final class GroupSeekCommand implements Runnable {
             throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset." + hint);
         }
         List<OffsetReset.Partition> targets = time.isPresent() ? List.of() : targets(ranges, lags);
-        Function<List<Consent>, List<Move>> send = allow -> {
+        Function<List<RiskyChange>, List<Move>> send = allow -> {
             OffsetReset body = new OffsetReset(
                     topic,
                     time.isPresent() ? partition : Optional.empty(),

@@ -160,7 +160,7 @@ final class KeyCounts {
         Set<Bytes> known = Set.copyOf(keys.keySet());
         return searches.all(query, record -> {
             if (record.key().isEmpty()) {
-                tooLarge.add(place(record));
+                tooLarge.add(position(record));
             } else if (!known.contains(record.key().get())) {
                 count(record.key().get(), record);
             }
@@ -172,7 +172,7 @@ final class KeyCounts {
         keys.remove(key);
         searches.all(exactly(key), record -> {
             count(key, record);
-            unread.remove(place(record));
+            unread.remove(position(record));
         });
     }
 
@@ -181,7 +181,7 @@ final class KeyCounts {
                 .merge(record.partition(), InPartition.of(record), InPartition::plus);
     }
 
-    private static String place(Found record) {
+    private static String position(Found record) {
         return record.partition() + "/" + record.offset();
     }
 

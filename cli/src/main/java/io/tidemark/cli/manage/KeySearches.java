@@ -31,7 +31,8 @@ final class KeySearches {
 
     /**
      * @param key empty if the record is too large for HTTP
-     * @param origin the topic whose dead letter the record is. A letter of a letter can name two, and the last one counts.
+     * @param origin the topic whose dead letter the record is. A dead letter that failed again can name two, and the
+     *     last one counts.
      */
     record Found(int partition, long offset, Optional<Bytes> key, boolean hasValue, Optional<String> origin) {
         static Found of(ReadRecord record) {

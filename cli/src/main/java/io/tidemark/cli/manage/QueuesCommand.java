@@ -14,7 +14,7 @@ import io.tidemark.wire.AcknowledgementBatch;
 import io.tidemark.wire.AcknowledgementData;
 import io.tidemark.wire.AcknowledgementResult;
 import io.tidemark.wire.AcknowledgementResults;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.DeliveryList;
 import io.tidemark.wire.DeliveryQuery;
 import io.tidemark.wire.NewQueue;
@@ -317,7 +317,7 @@ public final class QueuesCommand implements Runnable {
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
             @Mixin SeekOptions seek) {
-        Function<List<Consent>, ApiCall> call = seek.callToTime(name.path(), time);
+        Function<List<RiskyChange>, ApiCall> call = seek.callToTime(name.path(), time);
         ApiClient api = connection.connect();
         seek.run(
                 SeekOptions.allowedBy(time),

@@ -7,7 +7,7 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.common.ErrorName;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.Move;
 import io.tidemark.wire.Seek;
 import java.util.List;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * queues have in common.
  */
 final class SeekOptions {
-    private static final List<Consent> SKIP = List.of(Consent.SKIP_RECORDS);
+    private static final List<RiskyChange> SKIP = List.of(RiskyChange.SKIP_RECORDS);
 
     @Option(
             names = "--dry-run",
@@ -38,7 +38,7 @@ final class SeekOptions {
      * Returns a function that builds the seek request of a subscription or a queue, given the effects that the user has
      * confirmed. The time is parsed immediately, so an invalid one fails before any request is sent.
      */
-    Function<List<Consent>, ApiCall> callToTime(String path, String typed) {
+    Function<List<RiskyChange>, ApiCall> callToTime(String path, String typed) {
         String time = SeekTarget.of(typed, times);
         return allow -> ApiCall.json("POST", path + ":seek", Seek.toTime(time, dryRun, allow))
                 .repeatable();
@@ -48,7 +48,7 @@ final class SeekOptions {
      * Returns the effects that the typed time confirms by itself. A user who types "latest" clearly intends to skip all
      * records, and is not asked again.
      */
-    static List<Consent> allowedBy(String typed) {
+    static List<RiskyChange> allowedBy(String typed) {
         return typed.matches(TypedOffset.END_WORDS) ? SKIP : List.of();
     }
 
@@ -59,7 +59,7 @@ final class SeekOptions {
      * @param allowed the effects that the user has already confirmed
      * @param send sends the request with the given confirmed effects in its {@code allow} field
      */
-    void run(List<Consent> allowed, Function<List<Consent>, List<Move>> send, String noun, Listing listing) {
+    void run(List<RiskyChange> allowed, Function<List<RiskyChange>, List<Move>> send, String noun, Listing listing) {
         List<Move> moves;
         try {
             moves = send.apply(allowed);
@@ -67,7 +67,7 @@ final class SeekOptions {
             if (!e.is(ErrorName.CONSENT_NEEDED)) {
                 throw e;
             }
-            confirmation.requireConsent(e.body().needs().getFirst().reason(), "Move the " + noun + "?");
+            confirmation.requireConfirmation(e.body().needs().getFirst().reason(), "Move the " + noun + "?");
             moves = send.apply(SKIP);
         }
         listing.print(moves, "topic_name", "partition_id", "offset", "previous_offset", "skipped", "read_again");

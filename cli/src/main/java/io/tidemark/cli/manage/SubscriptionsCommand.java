@@ -14,7 +14,7 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.records.ReplayOptions;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.DeadLetterNames;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.SubscriptionData;
 import io.tidemark.wire.SubscriptionList;
 import io.tidemark.wire.SubscriptionProgress;
@@ -264,7 +264,7 @@ public final class SubscriptionsCommand implements Runnable {
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
                     String time,
             @Mixin SeekOptions seek) {
-        Function<List<Consent>, ApiCall> call = seek.callToTime(name.path(), time);
+        Function<List<RiskyChange>, ApiCall> call = seek.callToTime(name.path(), time);
         ApiClient api = connection.connect();
         seek.run(
                 SeekOptions.allowedBy(time),

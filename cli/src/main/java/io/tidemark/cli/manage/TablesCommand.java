@@ -128,7 +128,7 @@ public final class TablesCommand implements Runnable {
     void pause(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         api.bytes(ApiCall.get(path(topic))); // fails if there is no table
-        new ConsentedChanges(api, topic)
+        new ConfirmedChanges(api, topic)
                 .configure(
                         new ConfigChanges(Map.of(TopicConfig.TABLE_ENABLE, "false"), List.of()),
                         () -> listing.say("Paused the table of " + topic + "."))

@@ -49,8 +49,8 @@ final class TopicLeftovers {
                 "The dead letters of its " + owners + " are kept, if it has any.",
                 () -> names.get()
                         .distinct()
-                        .filter(letters -> !letters.equals(topic) && api.exists(ApiCall.topicPath(letters)))
-                        .map(letters -> "The dead-letter topic " + letters + " is kept.")
+                        .filter(deadLetters -> !deadLetters.equals(topic) && api.exists(ApiCall.topicPath(deadLetters)))
+                        .map(deadLetters -> "The dead-letter topic " + deadLetters + " is kept.")
                         .toList());
     }
 

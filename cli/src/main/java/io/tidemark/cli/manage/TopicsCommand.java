@@ -8,7 +8,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
-import io.tidemark.wire.Consent;
+import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.PartitionData;
 import io.tidemark.wire.PartitionData.KeyIndex;
 import io.tidemark.wire.TopicConfigData;
@@ -181,17 +181,17 @@ public final class TopicsCommand implements Runnable {
         if (changes.isEmpty() && partitions.isEmpty()) {
             throw new CommandFailure("Specify a config such as retention.ms=-1, or use --reset or --partitions.");
         }
-        ConsentedChanges consented = new ConsentedChanges(connection.connect(), topic);
+        ConfirmedChanges confirmed = new ConfirmedChanges(connection.connect(), topic);
         if (!changes.isEmpty()) {
-            consented.configure(changes, () -> listing.say("Changed the configs of " + topic + "."));
+            confirmed.configure(changes, () -> listing.say("Changed the configs of " + topic + "."));
         }
         partitions.ifPresent(count ->
-                consented.grow(count, () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
-        if (consented.needs(Consent.MORE_PARTITIONS)
+                confirmed.grow(count, () -> listing.say("The topic " + topic + " has " + count + " partitions.")));
+        if (confirmed.needs(RiskyChange.MORE_PARTITIONS)
                 && changes.values().getOrDefault("cleanup.policy", "").contains("compact")) {
             throw new CommandFailure(ApplyPlan.COMPACTION_WITH_GROWTH);
         }
-        consented.run(confirmation);
+        confirmed.run(confirmation);
     }
 
     @Command(

@@ -127,13 +127,13 @@ final class TrimCommand implements Runnable {
         if (!dryRun && deleted > 0) {
             String question = "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?";
             if (isAheadOfTable(api, cuts)) {
-                confirmation.requireConsent(
+                confirmation.requireConfirmation(
                         "Not all of these records have been copied to the Iceberg table."
                                 + " To keep them as rows, enable the table if it is paused, and run:"
                                 + " tidemark tables wait " + topic + ".",
                         question);
             } else if (time.filter(Instant.now()::isBefore).isPresent()) {
-                confirmation.requireConsent("The time " + time.orElseThrow() + " is in the future.", question);
+                confirmation.requireConfirmation("The time " + time.orElseThrow() + " is in the future.", question);
             } else {
                 confirmation.require(() -> question);
             }

@@ -84,11 +84,14 @@ final class AppendedOutput {
         end += out.lineBytes() - earlierBytes;
     }
 
-    /** Lets the output reach the disk, and then saves its place. If either fails, takes back the records since the last save. */
-    void save(Runnable savePlace) {
+    /**
+     * Lets the output reach the disk, and then saves its position. If either fails, takes back the records since the
+     * last save.
+     */
+    void save(Runnable savePosition) {
         try {
             sync();
-            savePlace.run();
+            savePosition.run();
             unsavedFrom = end;
         } catch (CommandFailure e) {
             throw size() == end ? cut(unsavedFrom, e) : e;

@@ -72,12 +72,12 @@ final class LineFormat {
         return Stream.concat(keySubject.stream(), subject.stream()).toList();
     }
 
-    /** Sets the key and the value of a record for the API. The place is how a message names the line. */
-    void putInto(ObjectNode record, Bytes line, String place) {
-        KeyAndValue content = parse(line, place);
+    /** Sets the key and the value of a record for the API. The position is how a message names the line. */
+    void putInto(ObjectNode record, Bytes line, String position) {
+        KeyAndValue content = parse(line, position);
         record.remove(List.of("key", "value"));
-        content.key().ifPresent(data -> put(record.putObject("key"), data, keySubject, place + " has a key that"));
-        content.value().ifPresent(data -> put(record.putObject("value"), data, subject, place + " has a value that"));
+        content.key().ifPresent(data -> put(record.putObject("key"), data, keySubject, position + " has a key that"));
+        content.value().ifPresent(data -> put(record.putObject("value"), data, subject, position + " has a value that"));
     }
 
     private static void put(ObjectNode part, Bytes data, Optional<String> subject, String what) {
@@ -97,23 +97,23 @@ final class LineFormat {
         part.put("subject", subject.get()).putRawValue("data", new RawValue(json));
     }
 
-    private KeyAndValue parse(Bytes line, String place) {
+    private KeyAndValue parse(Bytes line, String position) {
         KeyAndValue record = separator
-                .map(text -> split(line, text, place))
+                .map(text -> split(line, text, position))
                 .orElseGet(() -> tombstone
                         ? new KeyAndValue(key.map(Bytes::utf8).or(() -> unlessEmpty(line)), Optional.empty())
                         : new KeyAndValue(key.map(Bytes::utf8), Optional.of(line)));
         if (record.key().isEmpty() && record.value().isEmpty()) {
-            throw new CommandFailure(place + " has no key, which a tombstone requires.");
+            throw new CommandFailure(position + " has no key, which a tombstone requires.");
         }
         return record;
     }
 
-    private KeyAndValue split(Bytes line, String typed, String place) {
+    private KeyAndValue split(Bytes line, String typed, String location) {
         Bytes mark = Bytes.utf8(typed.replace("\\t", "\t"));
         int position = line.indexOf(mark);
         if (position < 0) {
-            throw new CommandFailure(place + " does not contain the separator \"" + typed + "\".");
+            throw new CommandFailure(location + " does not contain the separator \"" + typed + "\".");
         }
         Bytes value = line.part(position + mark.size(), Integer.MAX_VALUE);
         return new KeyAndValue(

@@ -60,7 +60,10 @@ final class NewestRecords {
         return sample.get();
     }
 
-    /** A search that has found records must not pay for a second scan. From now on, a question that needs one gets no answer. */
+    /**
+     * A search that has found records must not pay for a second scan. From now on, a query that needs one gets no
+     * result.
+     */
     void avoidScans() {
         mayScan = false;
     }

@@ -22,7 +22,7 @@ final class RangePrinter {
     private final RecordPrinter printer;
     private final Optional<SearchHints> hints;
     private final HeldBackWarning heldBack;
-    private final Optional<ReadPlace> place;
+    private final Optional<ReadPosition> position;
     private final PrintWriter err;
     private final int maxParallel;
     private final UncomparedWarning uncompared;
@@ -39,7 +39,7 @@ final class RangePrinter {
             RecordPrinter printer,
             Optional<SearchHints> hints,
             HeldBackWarning heldBack,
-            Optional<ReadPlace> place,
+            Optional<ReadPosition> position,
             int maxParallel) {
         this.maxParallel = maxParallel;
         this.uncompared = new UncomparedWarning(selection.conditions());
@@ -48,7 +48,7 @@ final class RangePrinter {
         this.printer = printer;
         this.hints = hints;
         this.heldBack = heldBack;
-        this.place = place;
+        this.position = position;
         this.err = selection.conditions().spec.commandLine().getErr();
     }
 
@@ -104,19 +104,19 @@ final class RangePrinter {
             long limit,
             boolean follows,
             Predicate<List<ReadRecord>> sink) {
-        boolean knowsTheEnd = place.map(ReadPlace::endsAtNextEnd).orElse(true);
+        boolean knowsTheEnd = position.map(ReadPosition::endsAtNextEnd).orElse(true);
         boolean hasEnded = false;
         long count = 0;
         try (Progress progress = new Progress(err);
                 RangePages pages = new RangePages(
                         api,
                         range,
-                        place.flatMap(ReadPlace::token).or(() -> firstToken),
+                        position.flatMap(ReadPosition::token).or(() -> firstToken),
                         limit,
-                        place.map(ReadPlace::seenBefore).orElse(Map.of()),
+                        position.map(ReadPosition::seenBefore).orElse(Map.of()),
                         maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
-            place.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
+            position.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
             boolean goesOn = true;
             while (goesOn) {
                 Page page = pages.take(limit - count);
@@ -146,8 +146,8 @@ final class RangePrinter {
                 // A run that is stopped inside a page has passed its losses, so they come first.
                 pages.unseenLosses(page)
                         .forEach(lost -> reportLoss(lost.partitionId(), lost.fromOffset(), lost.toOffset() - 1));
-                if (place.isPresent()) {
-                    place.get().move(page, records, this::print);
+                if (position.isPresent()) {
+                    position.get().move(page, records, this::print);
                 } else {
                     goesOn &= sink.test(records);
                 }
@@ -178,7 +178,7 @@ final class RangePrinter {
     }
 
     /** Release 0.10.0 saved only offsets inside its first page. They show a trim of their own partitions, and no new topic. */
-    private void checkWithoutToken(ReadPlace saved) {
+    private void checkWithoutToken(ReadPosition saved) {
         err.println("tidemark: " + saved.name()
                 + " was saved during the first page of results, so it cannot show whether the topic"
                 + " has been recreated since then. If it has, records are missing: delete that file,"

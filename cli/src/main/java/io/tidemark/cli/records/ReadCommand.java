@@ -169,13 +169,13 @@ public final class ReadCommand implements Runnable {
                         + " Append to a file with >>. In a container, redirect inside the container:"
                         + " sh -c 'tidemark read … >> FILE'.");
             }
-            try (ReadPlace place = new ReadPlace(
+            try (ReadPosition position = new ReadPosition(
                     cursorFile.get(),
                     this::typedSelection,
                     () -> range.parameters(times),
                     appended,
                     spec.commandLine().getErr())) {
-                resume(place, printer, appended);
+                resume(position, printer, appended);
             }
         }
         if (hasGaps) {
@@ -192,7 +192,7 @@ public final class ReadCommand implements Runnable {
 
     /** Returns the options that decide the records, their order and their columns, as they were typed. */
     private Map<String, String> typedSelection(JsonNode saved) {
-        // A saved token fits only the places in which its first run has searched.
+        // A saved token fits only the parts of a record in which its first run has searched.
         if (filter.scope.isEmpty() && saved.path("search").asText().contains("\"search_in\":\"auto\"")) {
             filter.scope = Optional.of(RecordSearch.Scope.AUTO);
         }
@@ -218,34 +218,34 @@ public final class ReadCommand implements Runnable {
         return typed;
     }
 
-    private void resume(ReadPlace place, RecordPrinter printer, AppendedOutput appended) {
-        if (place.isFinished()) {
+    private void resume(ReadPosition position, RecordPrinter printer, AppendedOutput appended) {
+        if (position.isFinished()) {
             spec.commandLine()
                     .getErr()
                     .println("tidemark: this read has already reached its --to, "
-                            + place.range().get("to") + ", so there is nothing more to print. To start again, delete "
-                            + place.name() + " and use a new output file.");
+                            + position.range().get("to") + ", so there is nothing more to print. To start again, delete "
+                            + position.name() + " and use a new output file.");
             return;
         }
         if (appended.endsInsideALine()) {
             throw new CommandFailure("The output file ends in the middle of a line, so nothing was written."
-                    + (place.isResumed()
+                    + (position.isResumed()
                             ? " Delete the incomplete record at its end, and run the command again."
                                     + " That record will then be printed again."
                             : " Delete or complete that line, and run the command again."));
         }
-        if (place.hasPrinted() && !appended.isEmptyFile()) {
+        if (position.hasPrinted() && !appended.isEmptyFile()) {
             printer.continueOutput();
         }
         try {
-            read(place.range(), printer, /* needsRange= */ true, Optional.of(place));
+            read(position.range(), printer, /* needsRange= */ true, Optional.of(position));
         } catch (ApiRefusal e) {
             throw e.refusesPageToken()
-                    ? new CommandFailure(e.getMessage() + " That token is in " + place.name()
+                    ? new CommandFailure(e.getMessage() + " That token is in " + position.name()
                             + ". Delete this file to start again, with a new output file.")
                     : e;
         } catch (ApiOutage e) {
-            throw place.hasPrinted()
+            throw position.hasPrinted()
                     ? new CommandFailure(
                             e.getMessage() + " The output is not complete. Run the same command again to resume.")
                     : e;
@@ -253,18 +253,18 @@ public final class ReadCommand implements Runnable {
     }
 
     private void read(
-            Map<String, String> selected, RecordPrinter printer, boolean needsRange, Optional<ReadPlace> place) {
+            Map<String, String> selected, RecordPrinter printer, boolean needsRange, Optional<ReadPosition> position) {
         ApiClient api = connection.connect();
         SearchHints hints = new SearchHints(api, range.source, selected, filter, conditions);
         // The hints explain a whole answer, and a later run has only a part.
-        boolean isResumed = place.filter(ReadPlace::isResumed).isPresent();
+        boolean isResumed = position.filter(ReadPosition::isResumed).isPresent();
         Optional<SearchHints> firstHints = isResumed ? Optional.empty() : Optional.of(hints);
         long count;
         try {
             if (offset.isPresent() && !needsRange) {
                 count = readFrom(api, offset.get(), printer);
             } else {
-                count = readRange(api, selected, printer, firstHints, place);
+                count = readRange(api, selected, printer, firstHints, position);
             }
         } finally {
             // A read that follows gets these records when their transaction has ended.
@@ -343,13 +343,13 @@ public final class ReadCommand implements Runnable {
             Map<String, String> selected,
             RecordPrinter printer,
             Optional<SearchHints> hints,
-            Optional<ReadPlace> place) {
+            Optional<ReadPosition> position) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", newest ? "newest" : order);
         selected.forEach(query::put);
         TopicPages.FORMATS.forEach(query::put);
         output.parameters(conditions.parse).forEach(query::put);
         // Only a read that follows has a token at its end.
-        if (follow || place.isPresent()) {
+        if (follow || position.isPresent()) {
             query.put("follow", true);
         }
         RangePages.Selection selection = new RangePages.Selection(
@@ -358,7 +358,7 @@ public final class ReadCommand implements Runnable {
                 filter,
                 conditions,
                 printer.pageForm(filter.isSearch() || !conditions.parameters().isEmpty()));
-        RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, place, parallel.requests);
+        RangePrinter run = new RangePrinter(api, selection, printer, hints, heldBack, position, parallel.requests);
         boolean isFirstFromATime = query.has("from") && !query.has("follow") && order.equalsIgnoreCase("time");
         long count;
         if (limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)) {

@@ -296,8 +296,8 @@ final class RecordPrinter {
                         .collect(Collectors.joining("  ")));
     }
 
-    private void csvRow(String time, String place, List<? extends @Nullable String> cells) {
-        StringBuilder row = new StringBuilder(200).append(time).append(',').append(place);
+    private void csvRow(String time, String position, List<? extends @Nullable String> cells) {
+        StringBuilder row = new StringBuilder(200).append(time).append(',').append(position);
         for (String text : cells) {
             CsvCell.append(row.append(','), text);
         }

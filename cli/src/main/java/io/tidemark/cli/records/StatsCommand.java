@@ -9,7 +9,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
-import io.tidemark.client.stats.MergeLimits;
+import io.tidemark.client.stats.StatsLimits;
 import io.tidemark.client.stats.MergedGroup;
 import io.tidemark.client.stats.StatsRead;
 import java.io.PrintWriter;
@@ -223,7 +223,7 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     }
 
     @Override
-    public RuntimeException overLimit(MergeLimits.Excess excess) {
+    public RuntimeException overLimit(StatsLimits.Excess excess) {
         return new CommandFailure(excess.message("--max-groups", "--digits"));
     }
 

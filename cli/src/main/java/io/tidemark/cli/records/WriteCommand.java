@@ -225,7 +225,7 @@ public final class WriteCommand implements Callable<Integer> {
         return words.isEmpty() && !format.needsNoInput();
     }
 
-    private String place(long number) {
+    private String position(long number) {
         return readsLines() ? "line " + number : "The record";
     }
 
@@ -252,7 +252,7 @@ public final class WriteCommand implements Callable<Integer> {
     private void add(ObjectNode record, Bytes content) {
         long number = written + waiting.size() + 1;
         try {
-            format.putInto(record, content, place(number));
+            format.putInto(record, content, position(number));
         } catch (CommandFailure e) {
             // The user can then go on with this line.
             send();
@@ -353,7 +353,7 @@ public final class WriteCommand implements Callable<Integer> {
         return isNew;
     }
 
-    /** A record that does not fit its schema refuses its whole request, which names it by its place there. */
+    /** A record that does not fit its schema refuses its whole request, which names it by its position there. */
     private RuntimeException explain(List<Failure> failures) {
         Failure cause = failures.get(0);
         if (cause.problem().mayHaveApplied()) {
@@ -372,7 +372,7 @@ public final class WriteCommand implements Callable<Integer> {
             return cause.thrown().get();
         }
         String field = error.reason().isPresent() ? error.field().orElse("") + ": " : "";
-        return new CommandFailure(place(cause.line().number()) + " was rejected: " + field + reason);
+        return new CommandFailure(position(cause.line().number()) + " was rejected: " + field + reason);
     }
 
     private void warn(String warning) {

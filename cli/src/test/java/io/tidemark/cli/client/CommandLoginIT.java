@@ -108,12 +108,12 @@ class CommandLoginIT {
         secure.allow("dpo", AclOperation.ALL, ResourceType.TOPIC, "salaries");
         secure.allow("dpo", AclOperation.DESCRIBE, ResourceType.TOPIC, "dlq.seen");
         ApiClient admin = connect();
-        List<String> letters = List.of("dlq.seen", "dlq.secret");
-        letters.forEach(name -> admin.createTopic(name, Optional.empty(), Map.of()));
+        List<String> deadLetters = List.of("dlq.seen", "dlq.secret");
+        deadLetters.forEach(name -> admin.createTopic(name, Optional.empty(), Map.of()));
 
         String printed = runAs("dpo", "erase salaries -k ann -y");
 
-        for (String name : letters) {
+        for (String name : deadLetters) {
             runAs(ADMIN, "topics delete --yes " + name);
         }
         assertThat(printed)

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writes known times in random spellings, places, zones and encodings. A file must get its true times, or be refused. A
- * file that has only parts from the lists of ordinary ones must not be refused. A file with two readings may get
- * the other one, with a note that says so.
+ * Writes known times in random spellings, positions, zones and encodings. A file must get its true times, or be
+ * refused. A file that has only parts from the lists of ordinary ones must not be refused. A file with two readings may
+ * get the other one, with a note that says so.
  */
 @Exhaustive
 class RandomSpellingsTest {
@@ -72,8 +72,8 @@ class RandomSpellingsTest {
             List.of("", "XXX", "xx", " xx", " xxx", " VV", " O", " '('OOOO')'"),
             List.of(" x", "x", " z", " '('z')'", " zzzz", " '['xxx']'", " '/' xxx", " 'TZ='VV"));
 
-    /** A line is its place with the time for @, and a message. */
-    private static final Choices PLACES = new Choices(
+    /** A line is its position with the time for @, and a message. */
+    private static final Choices POSITIONS = new Choices(
             List.of(
                     "@ ",
                     "[@] ",
@@ -271,10 +271,10 @@ class RandomSpellingsTest {
 
         private String log(List<String> written) {
             name += any(List.of("", ".log", ".txt"));
-            String place = pick(PLACES);
+            String position = pick(POSITIONS);
             StringBuilder lines = new StringBuilder(any(BANNERS));
             for (String time : written) {
-                lines.append(place.replace("@", time)).append(any(MESSAGES)).append('\n');
+                lines.append(position.replace("@", time)).append(any(MESSAGES)).append('\n');
                 while (random.nextInt(5) == 0) {
                     lines.append(pick(CONTINUATIONS)).append('\n');
                 }

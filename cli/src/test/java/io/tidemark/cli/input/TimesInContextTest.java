@@ -253,7 +253,7 @@ class TimesInContextTest {
     }
 
     @Test
-    void oneTimeInAUsualPlaceDoesNotHideManyInAnother() {
+    void oneTimeInAUsualPositionDoesNotHideManyInAnother() {
         String content = "2024-03-09 08:15:00 started\n" + "job 7 ran 2024-03-09 08:15:02\n".repeat(5);
 
         assertThatThrownBy(() -> load("a.log", content)).hasMessageContainingAll("line 2", "--time-regex");

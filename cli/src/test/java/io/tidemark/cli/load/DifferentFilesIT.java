@@ -297,7 +297,7 @@ class DifferentFilesIT {
 
     @Test
     @Nightly
-    void runningFeedKeepsTheLinesThatAnotherDirectoryHasToo() {
+    void runningFollowerKeepsTheLinesThatAnotherDirectoryHasToo() {
         appendIn("a/app.log", hours(DAY, 1, 2));
         rig.load("a/app.log");
         appendIn("b/app.log", hours(DAY, 0, 1));

@@ -47,7 +47,7 @@ class GrowingLogIT {
     private static final String LOG = "app.log";
     private static final String TIME = "2024-03-09 08:15:00 ";
 
-    /** What release 0.3.0 notes for the lines 1 to 3, read in UTC. */
+    /** What release 0.3.0 records for the lines 1 to 3, read in UTC. */
     private static final String OLD_HASH = "2b7017605090b3d60fba8f177f0787d50e0b0ce79cd676b865f0a715c389330b";
 
     @AutoClose
@@ -491,7 +491,7 @@ class GrowingLogIT {
             rig.load(LOG);
             rig.append(LOG, text(loadedBefore + 1, 20));
 
-            // The rival is killed after its note, or later.
+            // The rival is killed after its checkpoint, or later.
             CommandResult result = rig.load(
                     at(moment, () -> {
                         isReached.set(true);
@@ -713,11 +713,11 @@ class GrowingLogIT {
                 "a.csv");
 
         assertThat(rig.values()).hasSize(30);
-        assertThat(notes().history().parts())
+        assertThat(checkpoints().history().parts())
                 .hasSizeGreaterThan(3)
                 .map(part -> part.producer().id())
                 .containsOnly(
-                        notes().history().parts().iterator().next().producer().id());
+                        checkpoints().history().parts().iterator().next().producer().id());
     }
 
     @Test
@@ -731,11 +731,11 @@ class GrowingLogIT {
                 .json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode()))
                 .path("producer_id")
                 .asLong();
-        ObjectNode note = JsonNodeFactory.instance.objectNode().put("records_sha256", OLD_HASH);
+        ObjectNode checkpoint = JsonNodeFactory.instance.objectNode().put("records_sha256", OLD_HASH);
         ObjectNode begin =
-                note.deepCopy().put("file", LOG).put("producer_id", producer).put("producer_epoch", 0);
+                checkpoint.deepCopy().put("file", LOG).put("producer_id", producer).put("producer_epoch", 0);
         begin.putArray("start_offsets").add(0);
-        notes().write(begin);
+        checkpoints().write(begin);
         if (stored > 0) {
             rig.api()
                     .bytes(PartitionWriter.append(
@@ -747,12 +747,12 @@ class GrowingLogIT {
                             Optional.of(new ProducerIdAndSequence(producer, (short) 0, 0))));
         }
         if (stored == 3) {
-            notes().write(note.put("finished", true));
+            checkpoints().write(checkpoint.put("finished", true));
         }
     }
 
-    private LoadNotes notes() {
-        return new LoadNotes(rig.api(), TargetTopic.find(rig.api(), rig.topic()).orElseThrow());
+    private LoadCheckpoints checkpoints() {
+        return new LoadCheckpoints(rig.api(), TargetTopic.find(rig.api(), rig.topic()).orElseThrow());
     }
 
     private static IntFunction<Fate> at(int moment, Runnable event) {

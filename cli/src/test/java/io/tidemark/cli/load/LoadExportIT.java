@@ -494,7 +494,7 @@ final class LoadExportIT {
     void logIsNotWrittenAgainAfterTheCheckpointsWereDeleted() {
         target.append("a.log", "2024-03-09T08:15:00Z tea\n");
         target.load("a.log");
-        target.api().bytes(ApiCall.delete(ApiCall.topicPath(LoadNotes.TOPIC)));
+        target.api().bytes(ApiCall.delete(ApiCall.topicPath(LoadCheckpoints.TOPIC)));
 
         assertThat(target.load("a.log").err()).contains("already has the record of line 1", "--again");
     }
@@ -532,21 +532,21 @@ final class LoadExportIT {
         target.load("a.log");
         target.age();
         TargetTopic topic = TargetTopic.find(target.api(), target.topic()).orElseThrow();
-        NoteSummary.write(target.api(), topic, List.of(), "refused");
+        CheckpointSummary.write(target.api(), topic, List.of(), "refused");
         target.append("a.log", "2024-03-09T08:16:00Z rice\n");
 
         assertThat(target.load("a.log").out()).contains("Wrote 1 record");
-        assertThat(NoteSummary.newest(target.api(), topic).orElseThrow().pageToken())
+        assertThat(CheckpointSummary.newest(target.api(), topic).orElseThrow().pageToken())
                 .isNotEqualTo("refused");
     }
 
     @Test
     void openTransactionAmongTheCheckpointsHidesNone() {
         source.append("a.log", "2024-03-09T08:15:00Z tea\n");
-        source.addNotes(List.of());
+        source.addCheckpoints(List.of());
         String producer = post("/producers", "{'transactional_id':'open'}").replaceAll("[{}]", "");
         post(
-                "/topics/" + LoadNotes.TOPIC + "/records",
+                "/topics/" + LoadCheckpoints.TOPIC + "/records",
                 "{'partition_id':0,'transactional_id':'open','base_sequence':0," + producer + "}");
 
         assertThat(source.load("a.log").out()).contains("Wrote 1 record");

@@ -22,7 +22,7 @@ class LoadHistoryTest {
     private static final Part.Producer PRODUCER =
             new Part.Producer(1000, (short) 2, List.of(5L, 0L), false, false, OptionalInt.empty());
 
-    private static final String GOLDEN_NOTE = """
+    private static final String GOLDEN_CHECKPOINT = """
         {"from": {
            "records": 1,
            "sha256": "e7b18894067dc1eb3400e75db754e0cb072d4402dc1ea6a9efae313ff8fa3a66",
@@ -46,26 +46,26 @@ class LoadHistoryTest {
     private final LoadHistory history = new LoadHistory();
 
     @Test
-    void noteOfAPartHasItsGoldenForm() throws IOException {
+    void checkpointOfAPartHasItsGoldenForm() throws IOException {
         Part part =
                 Part.of(Optional.of(part(Optional.empty(), "a").to()), hashes("a", "b\nc"), Growth.OPEN_LINE, PRODUCER);
-        JsonNode golden = new ObjectMapper().readTree(GOLDEN_NOTE);
+        JsonNode golden = new ObjectMapper().readTree(GOLDEN_CHECKPOINT);
 
-        assertThat(new ObjectMapper().readTree(note(part).toString())).isEqualTo(golden);
+        assertThat(new ObjectMapper().readTree(checkpoint(part).toString())).isEqualTo(golden);
         assertThat(Part.decode(golden)).isEqualTo(part);
     }
 
     @Test
-    void secondNoteForTheSamePlaceLosesUnlessItsWriterSawTheFirst() {
+    void secondCheckpointForTheSamePositionLosesUnlessItsWriterSawTheFirst() {
         Part first = part(Optional.empty(), "a");
         Part shorter = part(Optional.of(first), "a", "b");
         Part longer = part(Optional.of(first), "a", "b", "c");
         Part other = part(Optional.of(first), "a", "x");
-        history.take(note(first));
-        List<ObjectNode> atTheSameTime = List.of(note(shorter), note(longer), note(shorter));
+        history.take(checkpoint(first));
+        List<ObjectNode> atTheSameTime = List.of(checkpoint(shorter), checkpoint(longer), checkpoint(shorter));
 
         atTheSameTime.forEach(history::take);
-        history.take(note(other));
+        history.take(checkpoint(other));
 
         assertThat(history.parts()).containsExactly(first, shorter, other);
         assertThat(history.isFinished(first.to().hash())).isTrue();
@@ -76,14 +76,14 @@ class LoadHistoryTest {
     @Exhaustive
     void longHistoryKeepsTheEndOfEachFileAndABoundedRest() {
         Part ended = part(Optional.empty(), "ended");
-        history.take(note(ended));
+        history.take(checkpoint(ended));
         RecordHashes file = new RecordHashes();
         Optional<Prefix> end = Optional.empty();
 
         for (int i = 0; i < LoadHistory.MAX_CONTINUED_PARTS + 100; i++) {
             file.add(record("line " + i));
             Part part = Part.of(end, file, Growth.LINES, PRODUCER);
-            history.take(note(part));
+            history.take(checkpoint(part));
             end = Optional.of(part.to());
         }
 
@@ -92,8 +92,8 @@ class LoadHistoryTest {
         assertThat(history.part(file.all())).isPresent();
     }
 
-    private ObjectNode note(Part part) {
-        return history.beginNote(part, "app.log", 9, Instant.EPOCH);
+    private ObjectNode checkpoint(Part part) {
+        return history.beginCheckpoint(part, "app.log", 9, Instant.EPOCH);
     }
 
     private static Part part(Optional<Part> before, String... values) {

@@ -154,19 +154,19 @@ final class LoadRig {
         }
     }
 
-    /** Appends records to the topic of the notes, as many other loads do over time. */
-    void addNotes(List<String> notes) {
-        api.createTopic(LoadNotes.TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
-        for (int i = 0; i < notes.size(); i += 500) {
+    /** Appends records to the topic of the checkpoints, as many other loads do over time. */
+    void addCheckpoints(List<String> checkpoints) {
+        api.createTopic(LoadCheckpoints.TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
+        for (int i = 0; i < checkpoints.size(); i += 500) {
             api.bytes(PartitionWriter.append(
-                    ApiCall.topicPath(LoadNotes.TOPIC) + "/partitions/0/records",
-                    notes.stream()
+                    ApiCall.topicPath(LoadCheckpoints.TOPIC) + "/partitions/0/records",
+                    checkpoints.stream()
                             .skip(i)
                             .limit(500)
-                            .map(note -> new NewRecord(
+                            .map(checkpoint -> new NewRecord(
                                     System.currentTimeMillis(),
                                     Optional.empty(),
-                                    Optional.of(Bytes.utf8(note)),
+                                    Optional.of(Bytes.utf8(checkpoint)),
                                     List.of()))
                             .toList(),
                     Optional.empty()));
@@ -175,7 +175,7 @@ final class LoadRig {
 
     /** Makes the next start write a summary. */
     void age() {
-        addNotes(Collections.nCopies(2_000, "{}"));
+        addCheckpoints(Collections.nCopies(2_000, "{}"));
     }
 
     /** Follows a file. At each pause, the test gets its number, from 1 on, and returns false to kill the command. */
@@ -207,7 +207,7 @@ final class LoadRig {
     private CommandResult run(String url, IntPredicate pauses, String... arguments) {
         AtomicInteger pauseCount = new AtomicInteger();
         InstantSource time = now::get;
-        LoadCommand command = new LoadCommand(new Pace(time.withZone(ZoneOffset.UTC), pause -> {
+        LoadCommand command = new LoadCommand(new LoadClock(time.withZone(ZoneOffset.UTC), pause -> {
             pass(pause);
             if (!pauses.test(pauseCount.incrementAndGet())) {
                 throw new CommandFailure("killed");

@@ -52,7 +52,7 @@ class RandomGrowingLogsIT {
     @EnumSource
     void eachLineIsStoredOnce(Reader reader) throws InterruptedException {
         SeededTestRunner.forEach(1, 60, seed -> {
-            // The number of notes on the server decides when there are summaries.
+            // The number of checkpoints on the server decides when there are summaries.
             try (TidemarkServer server = TidemarkServer.start()) {
                 new Run(server, seed, reader).run();
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.ops.repair.ErasurePlan;
-import io.tidemark.ops.repair.LogSwitch;
+import io.tidemark.ops.repair.Cutover;
 import io.tidemark.server.http.ServerApiHost;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
@@ -130,8 +130,8 @@ final class EraseAndRestoreIT {
         if (restored.now().isBefore(replaced.now())) {
             restored.passes(Duration.between(restored.now(), replaced.now()));
         }
-        return new LogSwitch(restored.objects(), restored.items(), restored.environment())
-                .follow(Optional.of(new LogSwitch.Replaced(replaced.objects(), replaced.items())))
+        return new Cutover(restored.objects(), restored.items(), restored.environment())
+                .follow(Optional.of(new Cutover.Replaced(replaced.objects(), replaced.items())))
                 .erasures();
     }
 

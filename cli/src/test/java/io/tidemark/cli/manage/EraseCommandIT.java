@@ -279,7 +279,7 @@ final class EraseCommandIT {
     }
 
     @Test
-    void historyIsErasedFromEachPartitionAndOnlyATombstoneWithAnOrderIsSkipped() {
+    void historyIsErasedFromEachPartitionAndOnlyATombstoneWithAnErasureRequestIsSkipped() {
         TestEnvironment log = new TestEnvironment(1);
         log.passes(Duration.between(log.now(), Instant.now()));
         try (ServerApiHost host = new ServerApiHost()) {
@@ -384,7 +384,7 @@ final class EraseCommandIT {
             delete  | -k K -y   | 0 | No record of
             delete  | -k base64:aw== -y | 1 | --key=k --url
             """)
-    void nothingIsWrittenWithoutConsentOrMatch(String policy, String options, int status, String message) {
+    void nothingIsWrittenWithoutConfirmationOrMatch(String policy, String options, int status, String message) {
         run("", "topics create TOPIC -p 3 cleanup.policy=" + policy);
         run("", "write TOPIC v -k k -p 1");
 

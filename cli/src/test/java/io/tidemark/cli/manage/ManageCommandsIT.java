@@ -61,7 +61,7 @@ class ManageCommandsIT {
     }
 
     @Test
-    void morePartitionsNeedConsentBeforeAnyChange() {
+    void morePartitionsNeedConfirmationBeforeAnyChange() {
         run("topics create growing --partitions 1");
         run("write growing v");
 
@@ -105,7 +105,7 @@ class ManageCommandsIT {
     }
 
     @Test
-    void recordsThatATableLacksAreGivenUpOnlyWithConsent() {
+    void recordsThatATableLacksAreGivenUpOnlyWithConfirmation() {
         run("topics create lagging tidemark.table.enable=true retention.ms=1d");
         run("write lagging v");
 
@@ -339,7 +339,7 @@ class ManageCommandsIT {
     }
 
     @Test
-    void trimBeforeAFutureTimeNeedsConsent() {
+    void trimBeforeAFutureTimeNeedsConfirmation() {
         writeThreeDays("ahead");
 
         assertThat(result("topics trim ahead --before 2962-06-01").err()).contains("in the future", "needs --yes");

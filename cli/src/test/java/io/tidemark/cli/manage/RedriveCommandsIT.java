@@ -43,7 +43,7 @@ final class RedriveCommandsIT {
     }
 
     @Test
-    void redriveOfAQueueNamesTheOpenLettersAndASecondHasNothingToSend() {
+    void redriveOfAQueueNamesTheOpenDeadLettersAndASecondHasNothingToSend() {
         run("write jobs tea");
         run("queues create jobs packers --start earliest");
         run("queues receive jobs packers --then reject");

@@ -32,7 +32,7 @@ class CursorFileIT {
     private static final String VALUES = "--format=value";
 
     /** A value has 100 bytes with its last line end. So this is room for 250 values and a half. */
-    private static final int ROOM = 25_050;
+    private static final int CAPACITY = 25_050;
 
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
@@ -64,7 +64,7 @@ class CursorFileIT {
         "250, 201, offset 200 was deleted"
     })
     void trimAfterAStopInsideTheFirstPageFailsAndNamesTheLastDeletedOffset(int fitting, int firstKept, String loss) {
-        export.runWithRoomFor(fitting * 100L, VALUES);
+        export.runWithCapacityFor(fitting * 100L, VALUES);
         command("topics", "trim", topic, "--yes", "--offset=" + firstKept);
 
         CommandResult next = export.run(VALUES);
@@ -76,7 +76,7 @@ class CursorFileIT {
 
     @Test
     void newTopicAfterAStopInsideTheFirstPageIsRefused() {
-        String printed = export.runWithRoomFor(ROOM, VALUES).out();
+        String printed = export.runWithCapacityFor(CAPACITY, VALUES).out();
         command("topics", "delete", topic, "--yes");
         createTopic();
 
@@ -151,22 +151,22 @@ class CursorFileIT {
     void fullDiskLeavesWholeRecordsAndWhatTheFileHadBefore(String format) throws IOException {
         Files.writeString(export.out(), "before\n");
 
-        CommandResult inFirstLine = export.runWithRoomFor(10, format);
-        CommandResult later = export.runWithRoomFor(2 * ROOM, format);
+        CommandResult inFirstLine = export.runWithCapacityFor(10, format);
+        CommandResult later = export.runWithCapacityFor(2 * CAPACITY, format);
         CommandResult last = export.run(format);
 
         assertThat(inFirstLine)
                 .isEqualTo(new CommandResult(
                         1, "before\n", "tidemark: The output cannot be written: No space left on device\n"));
         assertThat(later.status()).isEqualTo(1);
-        assertThat(later.out()).hasSizeGreaterThan(ROOM).endsWith("\n");
+        assertThat(later.out()).hasSizeGreaterThan(CAPACITY).endsWith("\n");
         assertThat(last).isEqualTo(new CommandResult(0, "before\n" + command("read", topic, format), ""));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void outputThatEndsInsideALineIsRefusedAndStaysAsItIs(boolean hasRunBefore) throws IOException {
-        String whole = export.runWithRoomFor(hasRunBefore ? ROOM : 0, VALUES).out();
+        String whole = export.runWithCapacityFor(hasRunBefore ? CAPACITY : 0, VALUES).out();
         if (!hasRunBefore) {
             Files.delete(export.cursor());
         }

@@ -25,11 +25,11 @@ record Export(Path directory, String name, String url, String topic) {
 
     /** The output of the result is the whole file. */
     CommandResult run(String... options) {
-        return runWithRoomFor(Long.MAX_VALUE, options);
+        return runWithCapacityFor(Long.MAX_VALUE, options);
     }
 
     /** The disk is full after so many more bytes. */
-    CommandResult runWithRoomFor(long bytes, String... options) {
+    CommandResult runWithCapacityFor(long bytes, String... options) {
         List<String> words = Stream.concat(
                         Stream.of("read", topic, "--cursor-file=" + cursor(), "--url=" + url), Stream.of(options))
                 .toList();
@@ -44,18 +44,18 @@ record Export(Path directory, String name, String url, String topic) {
 
     /** As the system does, it writes the bytes that fit, and then fails. */
     private static final class SmallDisk extends FileOutputStream {
-        private long room;
+        private long capacity;
 
-        SmallDisk(Path file, long room) throws IOException {
+        SmallDisk(Path file, long capacity) throws IOException {
             super(file.toFile(), /* append= */ true);
-            this.room = room;
+            this.capacity = capacity;
         }
 
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
-            int fitting = (int) Math.min(length, room);
+            int fitting = (int) Math.min(length, capacity);
             super.write(bytes, from, fitting);
-            room -= fitting;
+            capacity -= fitting;
             if (fitting < length) {
                 throw new IOException("No space left on device");
             }

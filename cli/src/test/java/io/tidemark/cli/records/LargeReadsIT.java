@@ -171,8 +171,8 @@ class LargeReadsIT {
                 .containsExactlyElementsOf(
                         IntStream.range(0, 80).mapToObj(i -> "n" + i).toList());
         try (Tidemark client = Tidemark.builder().url(proxy.url()).connect()) {
-            assertThat(places(client.topic("thin").read(Query.all().parallel(8))))
-                    .isEqualTo(places(topic.read(Query.all())));
+            assertThat(positions(client.topic("thin").read(Query.all().parallel(8))))
+                    .isEqualTo(positions(topic.read(Query.all())));
         }
 
         assertThat(count("split_bytes")).isEqualTo(2);
@@ -180,7 +180,7 @@ class LargeReadsIT {
     }
 
     @Test
-    void signalSavesThePlaceAndTheNextRunRepeatsNothing() throws IOException, InterruptedException {
+    void signalSavesThePositionAndTheNextRunRepeatsNothing() throws IOException, InterruptedException {
         Topic topic = create("stopped");
         Export export = new Export(directory, "stopped", SERVER.url().toString(), "stopped");
         Process first = new ProcessBuilder(
@@ -414,19 +414,19 @@ class LargeReadsIT {
     @ValueSource(booleans = {false, true})
     void javaClientGoesOnFromEachCursorOfAParallelRead(boolean isNewestFirst) {
         Query chain = isNewestFirst ? Query.all().newestFirst() : Query.all();
-        List<String> expected = places(DIRECT.topic("events").read(chain));
+        List<String> expected = positions(DIRECT.topic("events").read(chain));
         try (Tidemark client = Tidemark.builder().url(proxy.url()).connect()) {
             List<String> cursors = new ArrayList<>();
             Records all = client.topic("events").read(chain.parallel(8));
             all.forEach(record -> cursors.add(record.cursor()));
 
             assertThat(count("max_bytes")).isGreaterThan(10);
-            assertThat(places(all)).isEqualTo(expected);
-            assertThat(places(client.topic("events").read(chain.cursor(all.cursor()))))
+            assertThat(positions(all)).isEqualTo(expected);
+            assertThat(positions(client.topic("events").read(chain.cursor(all.cursor()))))
                     .isEmpty();
             for (int done = 1; done < RECORDS; done += 29) {
                 for (Query rest : List.of(chain, chain.parallel(8))) {
-                    assertThat(places(client.topic("events").read(rest.cursor(cursors.get(done - 1)))))
+                    assertThat(positions(client.topic("events").read(rest.cursor(cursors.get(done - 1)))))
                             .isEqualTo(expected.subList(done, RECORDS));
                 }
             }
@@ -469,13 +469,13 @@ class LargeReadsIT {
                                     != 0);
 
             assertThatThrownBy(() ->
-                            places(client.topic("overtaken").read(Query.all().parallel(8))))
+                            positions(client.topic("overtaken").read(Query.all().parallel(8))))
                     .isInstanceOf(RecordsLostException.class)
                     .hasMessageContaining("The offsets 3 to 29 of partition 0");
         }
     }
 
-    private static List<String> places(Records records) {
+    private static List<String> positions(Records records) {
         return records.stream()
                 .map(record -> record.partition() + "@" + record.offset())
                 .toList();

@@ -63,7 +63,7 @@ class RandomExportsIT {
         }
     }
 
-    private record Place(int partition, int offset) {}
+    private record Position(int partition, int offset) {}
 
     @Test
     void eachRunEndsWithAWholeFileOrWithAnError() throws InterruptedException {
@@ -87,7 +87,7 @@ class RandomExportsIT {
         private final List<Integer> ends = new ArrayList<>();
 
         /** The records that were deleted before the read began, and those that a run has named. */
-        private final Set<Place> excused = new HashSet<>();
+        private final Set<Position> excused = new HashSet<>();
 
         private boolean isOtherTopic;
 
@@ -122,10 +122,10 @@ class RandomExportsIT {
             command("delete", "--yes");
         }
 
-        private int run(long room) throws IOException {
+        private int run(long capacity) throws IOException {
             String earlier = Files.readString(export.out());
 
-            CommandResult result = export.runWithRoomFor(room, "--format=" + format, "--order=" + order);
+            CommandResult result = export.runWithCapacityFor(capacity, "--format=" + format, "--order=" + order);
 
             assertThat(result.out()).startsWith(earlier);
             if (isOtherTopic) {
@@ -138,40 +138,40 @@ class RandomExportsIT {
                 int last = Integer.parseInt(loss.group(loss.group(3) == null ? 2 : 3));
                 assertThat(result.status()).isEqualTo(1);
                 assertThat(last).isLessThan(starts.get(partition));
-                places(partition, Integer.parseInt(loss.group(2)), last + 1).forEach(excused::add);
+                positions(partition, Integer.parseInt(loss.group(2)), last + 1).forEach(excused::add);
             });
-            List<Place> printed = parse(result.out());
+            List<Position> printed = parse(result.out());
             for (int partition = 0; partition < ends.size(); partition++) {
                 int own = partition;
-                List<Place> ofPartition = printed.stream()
-                        .filter(place -> place.partition() == own)
+                List<Position> ofPartition = printed.stream()
+                        .filter(position -> position.partition() == own)
                         .toList();
-                assertThat(ofPartition).map(Place::offset).isSorted().doesNotHaveDuplicates();
+                assertThat(ofPartition).map(Position::offset).isSorted().doesNotHaveDuplicates();
                 if (result.status() == 0) {
                     assertThat(ofPartition)
-                            .isEqualTo(places(partition, 0, ends.get(partition))
-                                    .filter(place -> !excused.contains(place))
+                            .isEqualTo(positions(partition, 0, ends.get(partition))
+                                    .filter(position -> !excused.contains(position))
                                     .toList());
                 }
             }
             return result.status();
         }
 
-        private List<Place> parse(String file) {
+        private List<Position> parse(String file) {
             if (file.equals(before)) {
                 return List.of();
             }
             assertThat(file).startsWith(before + format.header);
             String records = file.substring((before + format.header).length());
-            List<Place> places = new ArrayList<>();
+            List<Position> positions = new ArrayList<>();
             int end = 0;
             for (Matcher record = format.record.matcher(records); record.find(); end = record.end()) {
-                places.add(new Place(Integer.parseInt(record.group(1)), Integer.parseInt(record.group(2))));
+                positions.add(new Position(Integer.parseInt(record.group(1)), Integer.parseInt(record.group(2))));
             }
             assertThat(records.substring(end))
                     .as("the text behind the last whole record")
                     .isEmpty();
-            return places;
+            return positions;
         }
 
         private void change() {
@@ -210,8 +210,8 @@ class RandomExportsIT {
             int from = ends.get(partition);
             ends.set(partition, from + 1 + random.nextInt(300));
             CLIENT.topic(export.topic())
-                    .writeAll(places(partition, from, ends.get(partition))
-                            .map(place -> NewRecord.of(partition + "\n" + place.offset() + ".")
+                    .writeAll(positions(partition, from, ends.get(partition))
+                            .map(position -> NewRecord.of(partition + "\n" + position.offset() + ".")
                                     .partition(partition)));
         }
 
@@ -220,7 +220,7 @@ class RandomExportsIT {
             command("trim", "--yes", "--partition=" + partition, "--offset=" + start);
             starts.set(partition, start);
             if (!Files.exists(export.cursor())) {
-                places(partition, 0, start).forEach(excused::add);
+                positions(partition, 0, start).forEach(excused::add);
             }
         }
 
@@ -233,7 +233,7 @@ class RandomExportsIT {
         }
     }
 
-    private static Stream<Place> places(int partition, int from, int end) {
-        return IntStream.range(from, end).mapToObj(offset -> new Place(partition, offset));
+    private static Stream<Position> positions(int partition, int from, int end) {
+        return IntStream.range(from, end).mapToObj(offset -> new Position(partition, offset));
     }
 }

@@ -355,7 +355,7 @@ class RandomSplitsTest {
         }
     }
 
-    /** Shows only the place of the first difference. */
+    /** Shows only the position of the first difference. */
     private static void assertEqual(List<Row> actual, List<Row> expected, String what) {
         int same = Arrays.mismatch(actual.toArray(), expected.toArray());
         long from = same < 0 ? actual.size() : Math.max(0, same - 2);

@@ -54,10 +54,10 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void eachReadGoesOnAtItsPlace() throws IOException, StartupException {
+    void eachReadGoesOnAtItsPosition() throws IOException, StartupException {
         startOnTheDataOf("0.10.0");
         CommandResult.of("write", "orders", "%098d.".formatted(600), "--url=" + server.url());
-        // That release has left 56 records behind its place.
+        // That release has left 56 records behind its position.
         Files.writeString(export("first-page").out(), values(0, 200));
 
         CommandResult withoutToken = export("first-page").run(VALUES);
@@ -75,7 +75,7 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void trimBehindAPlaceWithoutATokenFails() throws IOException, StartupException {
+    void trimBehindAPositionWithoutATokenFails() throws IOException, StartupException {
         startOnTheDataOf("0.10.0");
         CommandResult.of("topics", "trim", "orders", "--yes", "--offset=485", "--url=" + server.url());
 
@@ -87,7 +87,7 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void placeWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() throws IOException, StartupException {
+    void positionWithoutATokenNamesEachTrimmedPartitionOfWhichItHasNoOffset() throws IOException, StartupException {
         startOnTheDataOf("0.10.0");
         run("topics", "configure", "orders", "--partitions=3", "--yes");
         Stream.of("a", "b", "c").forEach(value -> run("write", "orders", "--partition=1", value));
@@ -104,7 +104,7 @@ final class ReleasedCursorsIT {
     }
 
     @Test
-    void searchGoesOnInThePlacesOfItsFirstRunAndAnEndThatIsAheadIsReached() throws IOException, StartupException {
+    void searchGoesOnInTheRecordPartsOfItsFirstRunAndAnEndThatIsAheadIsReached() throws IOException, StartupException {
         startOnTheDataOf("0.11.0");
         run("write", "orders", "tea 4");
 

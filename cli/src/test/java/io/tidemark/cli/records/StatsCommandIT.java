@@ -74,7 +74,7 @@ class StatsCommandIT {
         --by 1d                                     | time,count;2026-10-25,6
         --group-by count --count -p 0               | value.count,count;,2
         """)
-    void questionGivesItsRows(String options, String rows) {
+    void queryGivesItsRows(String options, String rows) {
         CommandResult result = stats("readings --format=csv --zone=Europe/Oslo " + options);
 
         assertThat(result.out().lines()).as(result.err()).containsExactly(rows.split(";", -1));

@@ -8,7 +8,7 @@ import io.tidemark.client.page.Page;
 import io.tidemark.client.transport.Cluster;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
-import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.HttpTransport.Response;
 import io.tidemark.client.transport.LineWriter;
 import io.tidemark.client.transport.Problem;
 import io.tidemark.client.transport.Retrier;
@@ -170,31 +170,31 @@ final class Api implements Cluster {
     public byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time) {
         boolean isRepeatable = headers.containsKey(LineWriter.KEY_HEADER);
         Request request = new Request("POST", URI.create(root + cluster() + path), ofJson(headers), body, isRepeatable);
-        return send(request, time, answer -> answer.isSuccess() || answer.hasReports(lines));
+        return send(request, time, response -> response.isSuccess() || response.hasReports(lines));
     }
 
     private byte[] send(Request request, Duration time) {
-        return send(request, time, Answer::isSuccess);
+        return send(request, time, Response::isSuccess);
     }
 
-    private byte[] send(Request request, Duration time, Predicate<Answer> isResult) {
+    private byte[] send(Request request, Duration time, Predicate<Response> isResult) {
         Outcome outcome = retrier.send(request, time);
-        Answer answer = outcome.answer()
+        Response response = outcome.response()
                 .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, ProblemData.NONE, outcome));
-        if (isResult.test(answer)) {
-            return answer.body();
+        if (isResult.test(response)) {
+            return response.body();
         }
         JsonNode error;
         try {
             // Of the reports of a write, the first stands for all.
-            JsonNode first = Page.JSON.readTree(answer.body());
+            JsonNode first = Page.JSON.readTree(response.body());
             error = first.has("failures") ? first.path("failures").path(0) : first;
         } catch (IOException e) {
             error = MissingNode.getInstance();
         }
         String message =
-                explain(request.method() + " " + request.uri().toString().substring(root.length()), answer, error);
-        throw failure(message, answer.status(), ProblemData.in(error), outcome);
+                explain(request.method() + " " + request.uri().toString().substring(root.length()), response, error);
+        throw failure(message, response.status(), ProblemData.in(error), outcome);
     }
 
     private static TidemarkException failure(String message, int status, ProblemData body, Outcome outcome) {
@@ -225,13 +225,13 @@ final class Api implements Cluster {
                 : strangeAnswer().reason();
     }
 
-    private String explain(String call, Answer answer, JsonNode error) {
-        int status = answer.status();
+    private String explain(String call, Response response, JsonNode error) {
+        int status = response.status();
         boolean isOwn = ProblemData.in(error).errorCode() != 0;
         String message = error.path("message").asText(error.path("Message").asText());
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {
-            String advice = answer.blamesClock() ? CLOCK_ADVICE : loginAdvice;
+            String advice = response.blamesClock() ? CLOCK_ADVICE : loginAdvice;
             return root + " rejected " + call + " with status " + status + " (" + reason + "). " + advice;
         }
         if (status == 407) {

@@ -29,7 +29,7 @@ final class Handlers {
 
     /** Logs the failure of a handler, and returns the reason for the record's dead letter. */
     static String report(TopicRecord record, Throwable failure) {
-        Api.LOG.log(Level.WARNING, "The handler has failed for " + record.place() + ".", failure);
+        Api.LOG.log(Level.WARNING, "The handler has failed for " + record.position() + ".", failure);
         String text = Objects.requireNonNullElse(
                 failure.getMessage(), failure.getClass().getName());
         // The way through bytes replaces half of a surrogate pair, which the API would refuse.

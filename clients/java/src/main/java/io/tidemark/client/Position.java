@@ -11,7 +11,7 @@ import java.util.Objects;
 public record Position(int partition, long offset, boolean repeated) {
     @Override
     public boolean equals(Object other) {
-        return other instanceof Position place && partition == place.partition && offset == place.offset;
+        return other instanceof Position position && partition == position.partition && offset == position.offset;
     }
 
     @Override

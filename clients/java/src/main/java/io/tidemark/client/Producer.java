@@ -139,7 +139,9 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Frees the room of a finished batch. Returns the next one when it is due, or none if the buffer is empty. */
+    /**
+     * Frees the buffer space of a finished batch. Returns the next one when it is due, or none if the buffer is empty.
+     */
     private List<Line> nextAfter(List<Line> done) {
         lock.lock();
         try {

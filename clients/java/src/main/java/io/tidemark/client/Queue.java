@@ -26,7 +26,7 @@ public final class Queue {
     private final String topic;
     private final String group;
     private final Form form;
-    private final Optional<String> lettersOf;
+    private final Optional<String> deadLettersOf;
     private final String path;
     private final AtomicReference<Optional<Worker>> worker = new AtomicReference<>(Optional.empty());
     private volatile boolean isStopped;
@@ -35,13 +35,13 @@ public final class Queue {
     private Duration maxWait = Duration.ZERO;
     private Optional<Duration> handlerTimeout = Optional.empty();
 
-    /** @param lettersOf the topic whose dead letters the program has asked for */
-    Queue(Api api, String topic, String group, Form form, Optional<String> lettersOf) {
+    /** @param deadLettersOf the topic whose dead letters the program has asked for */
+    Queue(Api api, String topic, String group, Form form, Optional<String> deadLettersOf) {
         this.api = api;
         this.topic = topic;
         this.group = group;
         this.form = form;
-        this.lettersOf = lettersOf;
+        this.deadLettersOf = deadLettersOf;
         this.path = "/topics/" + Api.segment(topic) + "/queues/" + Api.segment(group);
     }
 
@@ -148,11 +148,11 @@ public final class Queue {
 
     /** Returns the queue of this group on the dead-letter topic of this queue. */
     public Queue deadLetters() {
-        String letters = api.get(path, QueueData.class).deadLetterTopic();
-        if (letters == null) {
+        String deadLetters = api.get(path, QueueData.class).deadLetterTopic();
+        if (deadLetters == null) {
             throw new TidemarkException("The group " + group + " has no dead-letter topic.");
         }
-        return new Queue(api, letters, group, form, Optional.of(lettersOf.orElse(topic)));
+        return new Queue(api, deadLetters, group, form, Optional.of(deadLettersOf.orElse(topic)));
     }
 
     String group() {
@@ -185,7 +185,7 @@ public final class Queue {
 
     TopicRecord record(JsonNode delivery) {
         TopicRecord record = new TopicRecord(topic, ReadRecord.of(delivery), form, Optional.empty());
-        lettersOf.ifPresent(own -> Warnings.ifOfOtherTopic(record, own, group));
+        deadLettersOf.ifPresent(own -> Warnings.ifOfOtherTopic(record, own, group));
         return record;
     }
 

@@ -5,7 +5,7 @@ import io.tidemark.client.Condition.Basis;
 import io.tidemark.client.Condition.LastSeen;
 import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.Writer.Requests;
-import io.tidemark.client.stats.MergeLimits;
+import io.tidemark.client.stats.StatsLimits;
 import io.tidemark.client.stats.StatsRead;
 import io.tidemark.wire.Isolation;
 import io.tidemark.wire.NewTopicData;
@@ -235,7 +235,7 @@ public final class Topic {
         }
         StatsRead.Caller caller = new StatsRead.Caller() {
             @Override
-            public RuntimeException overLimit(MergeLimits.Excess excess) {
+            public RuntimeException overLimit(StatsLimits.Excess excess) {
                 return new TidemarkException(excess.message("maxGroups", "digits"));
             }
 

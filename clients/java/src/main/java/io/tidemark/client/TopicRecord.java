@@ -191,7 +191,7 @@ public final class TopicRecord {
     /** Returns what {@link Query#fields} has named, without missing fields. Those of a log line are strings. */
     public Map<String, JsonNode> fields() {
         if (fields.fields().isMissingNode()) {
-            throw new TidemarkException(place() + " was read without fields. Request them with Query.fields."
+            throw new TidemarkException(position() + " was read without fields. Request them with Query.fields."
                     + " A record also has no fields if they would make it too large for a response.");
         }
         Map<String, JsonNode> found = new LinkedHashMap<>();
@@ -226,10 +226,10 @@ public final class TopicRecord {
 
     @Override
     public String toString() {
-        return place() + ": key=" + key() + ", value=" + textOrBytes(fields.value());
+        return position() + ": key=" + key() + ", value=" + textOrBytes(fields.value());
     }
 
-    String place() {
+    String position() {
         return topic + "-" + partition() + " at offset " + offset();
     }
 
@@ -253,6 +253,6 @@ public final class TopicRecord {
 
     private TidemarkException isNot(String what) {
         return new TidemarkException(
-                "The value of " + place() + " is not " + what + ". bytes() returns the stored value.");
+                "The value of " + position() + " is not " + what + ". bytes() returns the stored value.");
     }
 }

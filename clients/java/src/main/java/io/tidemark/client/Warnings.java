@@ -11,7 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Warnings {
     private static final int MAX_REMEMBERED = 1000;
 
-    /** What this process has warned of: a group for its wait, a search, or a topic and a group for their letters. */
+    /**
+     * What this process has warned of: a group for its wait, a search, or a topic and a group for their dead letters.
+     */
     private static final Set<Object> WARNED = ConcurrentHashMap.newKeySet();
 
     private Warnings() {}
@@ -46,8 +48,8 @@ final class Warnings {
                         + uncompared.quotedValue() + ".");
     }
 
-    static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {
-        letter.headers().stream()
+    static void ifOfOtherTopic(TopicRecord deadLetter, String topic, String group) {
+        deadLetter.headers().stream()
                 .filter(header -> header.getKey().equals("__dlq.errors.topic"))
                 .flatMap(header -> header.getValue().stream())
                 .map(origin -> new String(origin, StandardCharsets.UTF_8))

@@ -129,7 +129,7 @@ final class Worker {
             letGo(late);
             Api.LOG.log(
                     Level.WARNING,
-                    "The handler for " + late.record().place() + " has run for more than " + limitMs.orElseThrow()
+                    "The handler for " + late.record().position() + " has run for more than " + limitMs.orElseThrow()
                             + " ms. Its lock is no longer renewed.");
             synchronized (late.thread()) {
                 late.thread().get().ifPresent(Thread::interrupt);

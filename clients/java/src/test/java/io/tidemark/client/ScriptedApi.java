@@ -27,12 +27,12 @@ final class ScriptedApi implements AutoCloseable {
     final Tidemark client;
     final Topic topic;
 
-    private final ConcurrentLinkedQueue<Answer> answers = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Response> responses = new ConcurrentLinkedQueue<>();
     private final HttpServer server;
 
     record Request(String path, Optional<String> key, List<JsonNode> documents, int port) {}
 
-    private record Answer(int status, String body) {}
+    private record Response(int status, String body) {}
 
     ScriptedApi() {
         try {
@@ -56,7 +56,7 @@ final class ScriptedApi implements AutoCloseable {
     }
 
     void answer(int status, String body) {
-        answers.add(new Answer(status, body.replace('\'', '"')));
+        responses.add(new Response(status, body.replace('\'', '"')));
     }
 
     void page(String token, String... records) {
@@ -93,17 +93,17 @@ final class ScriptedApi implements AutoCloseable {
         Optional<String> key = Optional.ofNullable(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
         requests.add(
                 new Request(path, key, documents, exchange.getRemoteAddress().getPort()));
-        if (answers.isEmpty() && (path.endsWith("/records") || path.endsWith(":acknowledge"))) {
+        if (responses.isEmpty() && (path.endsWith("/records") || path.endsWith(":acknowledge"))) {
             answer(200, "{'error_code':200,'partition_id':0,'offset':0}\n".repeat(documents.size()));
         }
-        Answer answer = answers.poll();
-        if (answer == null) {
+        Response response = responses.poll();
+        if (response == null) {
             hanging.complete(true);
             return;
         }
         try (exchange) {
-            byte[] body = answer.body().getBytes(UTF_8);
-            exchange.sendResponseHeaders(answer.status(), body.length);
+            byte[] body = response.body().getBytes(UTF_8);
+            exchange.sendResponseHeaders(response.status(), body.length);
             exchange.getResponseBody().write(body);
         }
     }

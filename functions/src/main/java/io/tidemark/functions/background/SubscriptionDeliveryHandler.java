@@ -11,7 +11,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.functions.delivery.StartDeliveryEvent;
 import io.tidemark.functions.invocation.LambdaCalls;
@@ -81,19 +81,19 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
         /** Returns an invoker that also counts the sent records and the failed calls. */
         SubscriberInvoker counting(SubscriberInvoker invoker) {
             return (function, records) -> {
-                Answer answer = invoker.call(function, records);
-                add(records.size(), answer);
-                return answer;
+                Response response = invoker.call(function, records);
+                add(records.size(), response);
+                return response;
             };
         }
 
-        private synchronized void add(int records, Answer answer) {
+        private synchronized void add(int records, Response response) {
             invocation.add(InvocationMetric.RECORDS, records);
-            invocation.add(InvocationMetric.SUBSCRIPTION_FAILED_CALLS, answer instanceof Answer.Handled ? 0 : 1);
-            switch (answer) {
-                case Answer.Handled _ -> {}
-                case Answer.Failed _ -> invocation.addError("FUNCTION_FAILED");
-                case Answer.Unavailable _ -> invocation.addError("FUNCTION_UNAVAILABLE");
+            invocation.add(InvocationMetric.SUBSCRIPTION_FAILED_CALLS, response instanceof Response.Handled ? 0 : 1);
+            switch (response) {
+                case Response.Handled _ -> {}
+                case Response.Failed _ -> invocation.addError("FUNCTION_FAILED");
+                case Response.Unavailable _ -> invocation.addError("FUNCTION_UNAVAILABLE");
             }
         }
 

@@ -102,7 +102,7 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     }
 
     @Override
-    public Answer call(String function, List<DeliveredRecord> records) {
+    public Response call(String function, List<DeliveredRecord> records) {
         byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
         try {
             InvokeResponse response = lambda.invoke(InvokeRequest.builder()
@@ -111,26 +111,26 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
                     .build());
             byte[] body = response.payload().asByteArrayUnsafe();
             if (response.functionError() != null) {
-                return new Answer.Failed(
+                return new Response.Failed(
                         Optional.empty(), LambdaKafkaEventCodec.error(body).orElseGet(response::functionError));
             }
             return LambdaKafkaEventCodec.pause(function, body, records, Instant.now())
-                    .orElseGet(() -> LambdaKafkaEventCodec.answer(body, records));
+                    .orElseGet(() -> LambdaKafkaEventCodec.response(body, records));
         } catch (LambdaException e) {
             // Status 500 is an internal error of Lambda, so the subscriber function may have started. Any other error
             // status means that the function did not start, for example because it is throttled or missing.
             Duration pause = RetryAfter.of(
                     e.statusCode(), e.awsErrorDetails().sdkHttpResponse()::firstMatchingHeader, Instant.now());
-            return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500, pause, false);
+            return new Response.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500, pause, false);
         } catch (SdkClientException e) {
             if (hasCause(e, LambdaSubscriberInvoker::isBeforeRequest)) {
-                return new Answer.Unavailable("cannot connect to Lambda: " + e.getMessage(), false);
+                return new Response.Unavailable("cannot connect to Lambda: " + e.getMessage(), false);
             }
             return hasCause(e, LambdaSubscriberInvoker::isReadTimeout)
-                    ? new Answer.Failed(
+                    ? new Response.Failed(
                             Optional.empty(),
                             "no response within " + CALL_LIMIT.toMinutes() + " minutes, the longest time allowed")
-                    : new Answer.Unavailable("the connection to Lambda failed: " + e.getMessage(), true);
+                    : new Response.Unavailable("the connection to Lambda failed: " + e.getMessage(), true);
         }
     }
 

@@ -15,7 +15,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.invocation.InvocationLogger;
@@ -72,7 +72,7 @@ class BackgroundHandlersTest {
                     10,
                     (function, records) -> {
                         delivered.addAll(records);
-                        return new Answer.Handled();
+                        return new Response.Handled();
                     },
                     started::add,
                     queue -> {}));
@@ -158,7 +158,7 @@ class BackgroundHandlersTest {
     @Test
     void scheduledCheckSendsTheLagEvenIfItIsZero() throws IOException {
         clock.advance(Duration.ofMinutes(20));
-        DeliveryTriggerHandler measuring = new DeliveryTriggerHandler(withMetrics(new Answer.Handled()));
+        DeliveryTriggerHandler measuring = new DeliveryTriggerHandler(withMetrics(new Response.Handled()));
 
         measuring.handleRequest(Map.of(), left(60));
         deliver.handleRequest(startEvent(), left(900));
@@ -170,7 +170,7 @@ class BackgroundHandlersTest {
 
     @Test
     void deliverySendsItsFailedCallsAndDeadLetters() throws IOException {
-        Answer failed = new Answer.Failed(Optional.empty(), "no");
+        Response failed = new Response.Failed(Optional.empty(), "no");
         SubscriptionDeliveryHandler failing = new SubscriptionDeliveryHandler(withMetrics(failed));
 
         for (int run = 0; run < 3; run++) {
@@ -187,19 +187,19 @@ class BackgroundHandlersTest {
         tidemark.deleteRecords(new DeleteRecordsRequest(
                 ORDERS, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))));
 
-        new SubscriptionDeliveryHandler(withMetrics(new Answer.Handled())).handleRequest(startEvent(), left(900));
+        new SubscriptionDeliveryHandler(withMetrics(new Response.Handled())).handleRequest(startEvent(), left(900));
 
         assertThat(sent("SubscriptionSkippedOffsets")).containsExactly(1L);
     }
 
-    private HandlerDependencies withMetrics(Answer answer) {
+    private HandlerDependencies withMetrics(Response response) {
         Optional<MetricLogLine> metrics = Optional.of(new MetricLogLine("Tidemark", "function", Map.of(), false));
         InvocationLogger logger =
                 new InvocationLogger(clock, new JsonLogFormatter(), new StoreUsageCounter(), metrics, metricLines::add);
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
         return TestDependencies.of(tidemark, "test", clock, runner, Duration.ZERO)
                 .with(new SubscriberInvocationConfig(
-                        any -> Optional.empty(), 10, (name, records) -> answer, lost -> {}, queue -> {}));
+                        any -> Optional.empty(), 10, (name, records) -> response, lost -> {}, queue -> {}));
     }
 
     /** Returns the values that CloudWatch would take from the log for this metric. */

@@ -8,7 +8,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.api.delivery.LambdaKafkaEventCodec;
 import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
@@ -115,16 +115,16 @@ class LambdaKafkaEventCodecTest {
             strings = {"", "OK", "null", "{}", "\"done\"", "{\"batchItemFailures\":[]}", "{\"batchItemFailures\":null}"
             })
     void allRecordsSucceedIfSubscriberResponseListsNoFailures(String answer) {
-        assertThat(answer(answer)).isEqualTo(new Answer.Handled());
+        assertThat(response(answer)).isEqualTo(new Response.Handled());
     }
 
     @Test
     void responseWithSeveralFailedRecordsReportsTheOneWithTheLowestOffset() {
-        assertThat(answer("{\"batchItemFailures\":["
+        assertThat(response("{\"batchItemFailures\":["
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":18}},"
                         + "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}}]}"))
                 .isInstanceOfSatisfying(
-                        Answer.Failed.class,
+                        Response.Failed.class,
                         failed -> assertThat(failed.firstFailed()).contains(1));
     }
 
@@ -140,9 +140,9 @@ class LambdaKafkaEventCodecTest {
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":\"16\"}}]}"
             })
     void allRecordsFailIfSubscriberResponseIsInvalid(String answer) {
-        assertThat(answer(answer))
+        assertThat(response(answer))
                 .isInstanceOfSatisfying(
-                        Answer.Failed.class,
+                        Response.Failed.class,
                         failed -> assertThat(failed.firstFailed()).isEmpty());
     }
 
@@ -172,7 +172,7 @@ class LambdaKafkaEventCodecTest {
     @MethodSource("formsThatAreNotRead")
     void listOfFailuresInAnotherFormFailsTheCallAndShowsTheRightOne(String form) {
         for (String entry : List.of(SIXTEEN + "}", "{\"itemIdentifier\":\"16\"}", "16")) {
-            assertThat(answer(inForm(form, entry))).isInstanceOfSatisfying(Answer.Failed.class, failed -> {
+            assertThat(response(inForm(form, entry))).isInstanceOfSatisfying(Response.Failed.class, failed -> {
                 assertThat(failed.firstFailed()).isEmpty();
                 assertThat(failed.error()
                                 .substring(0, Math.min(200, failed.error().length())))
@@ -185,13 +185,13 @@ class LambdaKafkaEventCodecTest {
     @ParameterizedTest
     @MethodSource("formsThatAreNotRead")
     void emptyListInAnotherFormIsASuccess(String form) {
-        assertThat(answer(inForm(form, ""))).isEqualTo(new Answer.Handled());
+        assertThat(response(inForm(form, ""))).isEqualTo(new Response.Handled());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[#]", "{\"failures\":[#]}"})
     void entryThatNamesARecordOutsideTheListFailsTheCall(String form) {
-        assertThat(answer(inForm(form, SIXTEEN + "}"))).isInstanceOf(Answer.Failed.class);
+        assertThat(response(inForm(form, SIXTEEN + "}"))).isInstanceOf(Response.Failed.class);
     }
 
     @ParameterizedTest
@@ -203,7 +203,7 @@ class LambdaKafkaEventCodecTest {
                 "\"{\\u0022batchItemFailures\\u0022: [\\n]}\""
             })
     void answerThatOnlyHasTheWordsIsASuccess(String answer) {
-        assertThat(answer(answer)).isEqualTo(new Answer.Handled());
+        assertThat(response(answer)).isEqualTo(new Response.Handled());
     }
 
     @Test
@@ -220,11 +220,11 @@ class LambdaKafkaEventCodecTest {
                         inForm("{\"seen\":[@]}", other),
                         inForm("\"$\"", other),
                         inForm("got @", other)))
-                .map(echo -> LambdaKafkaEventCodec.answer(echo.getBytes(StandardCharsets.UTF_8), records))
-                .containsOnly(new Answer.Handled());
-        assertThat(LambdaKafkaEventCodec.answer(
+                .map(echo -> LambdaKafkaEventCodec.response(echo.getBytes(StandardCharsets.UTF_8), records))
+                .containsOnly(new Response.Handled());
+        assertThat(LambdaKafkaEventCodec.response(
                         inForm("\"$\"", SIXTEEN + "}").getBytes(StandardCharsets.UTF_8), records))
-                .isInstanceOf(Answer.Failed.class);
+                .isInstanceOf(Response.Failed.class);
     }
 
     @ParameterizedTest
@@ -237,7 +237,7 @@ class LambdaKafkaEventCodecTest {
             ,"reason":{"code":7}               | {"code":7}                                  | false
             """)
     void entryCanHaveAReasonAndRejectItsRecord(String fields, String reason, boolean isRejected) {
-        Answer.Failed failed = (Answer.Failed) answer(inForm("@", SIXTEEN + fields + "}"));
+        Response.Failed failed = (Response.Failed) response(inForm("@", SIXTEEN + fields + "}"));
 
         assertThat(List.of(failed.error(), failed.reasonOf(1))).containsOnly(reason);
         assertThat(failed.reasonOf(2)).isEqualTo("an earlier record of the call has failed");
@@ -262,18 +262,18 @@ class LambdaKafkaEventCodecTest {
             {"seen":{"statusCode":500}}               | {}                          | false
             """)
     void statusCodeOfAnErrorFailsTheCallUnlessTheAnswerIsARecordsValue(String body, String value, boolean fails) {
-        Answer answer = LambdaKafkaEventCodec.answer(
+        Response response = LambdaKafkaEventCodec.response(
                 body.getBytes(StandardCharsets.UTF_8),
                 List.of(record(16, Optional.empty(), Optional.of(value), List.of())));
 
-        assertThat(answer).isInstanceOf(fails ? Answer.Failed.class : Answer.Handled.class);
-        assertThat(answer.toString().contains(SIXTEEN)).isEqualTo(fails);
+        assertThat(response).isInstanceOf(fails ? Response.Failed.class : Response.Handled.class);
+        assertThat(response.toString().contains(SIXTEEN)).isEqualTo(fails);
     }
 
     @Test
     void longReasonIsCutBetweenCharacters() {
-        Answer.Failed failed =
-                (Answer.Failed) answer(inForm("@", SIXTEEN + ",\"reason\":\"" + "🙂".repeat(5_000) + "\"}"));
+        Response.Failed failed =
+                (Response.Failed) response(inForm("@", SIXTEEN + ",\"reason\":\"" + "🙂".repeat(5_000) + "\"}"));
 
         assertThat(failed.reasonOf(1)).isEqualTo("🙂".repeat(1_000));
     }
@@ -289,7 +289,7 @@ class LambdaKafkaEventCodecTest {
     @ParameterizedTest
     @CsvSource({"16, true, 1", "16, false, 1 2", "16, '\"true\"', 1 2", "17, true, 0 1 2"})
     void othersHandledLimitsTheFailureToTheNamedRecordsIfTheyAreKnown(int offset, String flag, String indexes) {
-        Answer.Failed failed = (Answer.Failed) answer("{\"othersHandled\":" + flag
+        Response.Failed failed = (Response.Failed) response("{\"othersHandled\":" + flag
                 + ",\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":" + offset
                 + "}}]}");
 
@@ -331,7 +331,7 @@ class LambdaKafkaEventCodecTest {
                 .isLessThanOrEqualTo(record.maxJsonBytes() + 1_000);
     }
 
-    static Answer answer(String text) {
-        return LambdaKafkaEventCodec.answer(text.getBytes(StandardCharsets.UTF_8), RECORDS);
+    static Response response(String text) {
+        return LambdaKafkaEventCodec.response(text.getBytes(StandardCharsets.UTF_8), RECORDS);
     }
 }

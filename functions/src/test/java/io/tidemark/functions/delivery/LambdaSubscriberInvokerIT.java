@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.PartitionId;
@@ -71,7 +71,7 @@ class LambdaSubscriberInvokerIT {
         });
     }
 
-    private static Answer call() {
+    private static Response call() {
         try (LambdaSubscriberInvoker invoker = new LambdaSubscriberInvoker("test")) {
             return invoker.call("billing", RECORDS);
         }
@@ -80,14 +80,14 @@ class LambdaSubscriberInvokerIT {
     @Test
     void successfulInvocationReportsThatTheRecordsWereHandled() {
         answer(200, Map.of(), "null");
-        assertThat(call()).isEqualTo(new Answer.Handled());
+        assertThat(call()).isEqualTo(new Response.Handled());
         assertThat(requests).singleElement().asString().contains("/2015-03-31/functions/billing/invocations");
     }
 
     @Test
     void functionErrorIsReportedWithItsMessage() {
         answer(200, Map.of("X-Amz-Function-Error", "Unhandled"), "{\"errorMessage\":\"no account\"}");
-        assertThat(call()).isEqualTo(new Answer.Failed(Optional.empty(), "no account"));
+        assertThat(call()).isEqualTo(new Response.Failed(Optional.empty(), "no account"));
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class LambdaSubscriberInvokerIT {
         answer(status, Map.of("X-Amzn-ErrorType", type), "{\"Message\":\"no\"}");
         assertThat(call())
                 .isInstanceOfSatisfying(
-                        Answer.Unavailable.class,
+                        Response.Unavailable.class,
                         unavailable -> assertThat(unavailable.mayRun()).isEqualTo(mayRun));
         assertThat(requests).hasSize(1);
     }
@@ -121,19 +121,19 @@ class LambdaSubscriberInvokerIT {
     @Test
     void refusedConnectionHasStartedNothing() {
         lambda.stop(0);
-        assertThat(call()).isInstanceOf(Answer.Unavailable.class).matches(answer -> !answer.mayRun());
+        assertThat(call()).isInstanceOf(Response.Unavailable.class).matches(response -> !response.mayRun());
     }
 
     @Test
     void connectionThatEndsAfterTheRequestMayHaveStartedTheFunction() {
         lambda.createContext("/", exchange -> exchange.close());
-        assertThat(call()).isInstanceOf(Answer.Unavailable.class).matches(Answer::mayRun);
+        assertThat(call()).isInstanceOf(Response.Unavailable.class).matches(Response::mayRun);
     }
 
     @Test
     void retryAfterOfLambdaSetsThePause() {
         answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException", "Retry-After", "30"), "{}");
-        assertThat(((Answer.Unavailable) call()).retryAfter()).hasSeconds(30);
+        assertThat(((Response.Unavailable) call()).retryAfter()).hasSeconds(30);
     }
 
     @Test
@@ -141,7 +141,7 @@ class LambdaSubscriberInvokerIT {
         answer(200, Map.of(), "{\"statusCode\":429,\"headers\":{\"Retry-After\":\"30\"}}");
         assertThat(call())
                 .isInstanceOfSatisfying(
-                        Answer.Unavailable.class,
+                        Response.Unavailable.class,
                         pause -> assertThat(pause.retryAfter()).hasSeconds(30));
     }
 }

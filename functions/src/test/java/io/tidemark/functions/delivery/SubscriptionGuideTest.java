@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.events.KafkaEvent;
 import io.tidemark.Exhaustive;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.functions.FixedLambdaContext;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -59,7 +59,7 @@ class SubscriptionGuideTest {
         }
 
         assertThat(printed).isEqualTo("orders 15: {\"item\":\"tea\"}" + System.lineSeparator());
-        assertThat(LambdaKafkaEventCodecTest.answer("null")).isEqualTo(new Answer.Handled());
+        assertThat(LambdaKafkaEventCodecTest.response("null")).isEqualTo(new Response.Handled());
     }
 
     private static String printedBy(Runnable action) {

@@ -114,9 +114,9 @@ class CallerPoliciesTest {
     void eraseAlsoReadsAndErasesDeadLettersButWritesNoRecord() throws IOException {
         Set<String> expected = new TreeSet<>(READ);
         expected.addAll(on("orders", "eraseKey", "listCopies", "listSubscriptions"));
-        for (String letters : List.of("dlq.packers", "orders.billing.dead")) {
+        for (String deadLetters : List.of("dlq.packers", "orders.billing.dead")) {
             expected.addAll(
-                    on(letters, "readRecords", "getPartition", "getPartitionOffset", "fetchRecords", "eraseKey"));
+                    on(deadLetters, "readRecords", "getPartition", "getPartitionOffset", "fetchRecords", "eraseKey"));
         }
 
         assertThat(allowedBy("Erase")).isEqualTo(expected);

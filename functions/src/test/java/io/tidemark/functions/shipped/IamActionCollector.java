@@ -31,7 +31,7 @@ import io.tidemark.functions.TransactionsHandler;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
 import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
-import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.queue.QueueName;
@@ -248,7 +248,7 @@ final class IamActionCollector {
         call("POST", TOPICS + "/kept/records:delete", "{\"partitions\":[" + earlier + "]}");
     }
 
-    /** Earlier releases wrote index entries without places. Maintenance adds them. */
+    /** Earlier releases wrote index entries without batch locations. Maintenance adds them. */
     private void writeAsAnEarlierRelease() {
         for (int i = 0; i < APPENDS; i++) {
             append("earlier", age.toMillis() + i);
@@ -261,10 +261,10 @@ final class IamActionCollector {
                 .forEach(found -> items.put(
                         found.key(),
                         TimeIndexEntry.decode(found.key(), found.item())
-                                .withoutPlaces()
+                                .withoutLocations()
                                 .encode(),
                         List.of()));
-        items.delete(PlacesCursor.key(partition), List.of());
+        items.delete(BatchLocationsCursor.key(partition), List.of());
         IamActionInterceptor.take();
     }
 
@@ -443,13 +443,13 @@ final class IamActionCollector {
      * Simulates a subscriber that rejects large records. Tidemark then copies these records to the dead-letter topic.
      * This needs an S3 upload, so the IAM actions of that upload are recorded too.
      */
-    private static SubscriberInvoker.Answer answer(String function, List<DeliveredRecord> records) {
+    private static SubscriberInvoker.Response response(String function, List<DeliveredRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             if (records.get(i).record().value().orElseThrow().size() >= LARGE_VALUE.length()) {
-                return new SubscriberInvoker.Answer.Failed(Optional.of(i), "too large");
+                return new SubscriberInvoker.Response.Failed(Optional.of(i), "too large");
             }
         }
-        return new SubscriberInvoker.Answer.Handled();
+        return new SubscriberInvoker.Response.Handled();
     }
 
     private void maintain() {
@@ -534,7 +534,7 @@ final class IamActionCollector {
                 .with(new SubscriberInvocationConfig(
                         function -> Optional.empty(),
                         100,
-                        IamActionCollector::answer,
+                        IamActionCollector::response,
                         started::add,
                         startedQueues::add));
     }

@@ -161,9 +161,9 @@ final class SampleDeployment implements AutoCloseable {
 
     /** Sends a request to handlers in this process, and returns the body of its answer. */
     String send(String method, String target, String json) {
-        var answer = api.send(method, target, Map.of("content-type", JSON), json);
-        assertThat(answer.status()).as(answer.body().utf8()).isLessThan(300);
-        return answer.body().utf8();
+        var response = api.send(method, target, Map.of("content-type", JSON), json);
+        assertThat(response.status()).as(response.body().utf8()).isLessThan(300);
+        return response.body().utf8();
     }
 
     /** Returns the event of DynamoDB Streams for an append. */

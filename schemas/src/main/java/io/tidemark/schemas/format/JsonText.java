@@ -49,13 +49,13 @@ public final class JsonText {
             throw SchemaError.TOO_LARGE.exception("The schema is nested more than " + SchemaLimits.MAX_DEPTH
                     + " levels deep, or has a very long number or name.");
         } catch (JsonProcessingException e) {
-            throw SchemaException.badSchema("it is not JSON" + place(e) + ": " + words(e));
+            throw SchemaException.badSchema("it is not JSON" + position(e) + ": " + words(e));
         } catch (NumberFormatException | ArithmeticException e) {
             throw SchemaException.badSchema("the exponent of a number is too large.");
         }
     }
 
-    private static String place(JsonProcessingException e) {
+    private static String position(JsonProcessingException e) {
         return e.getLocation() == null
                 ? ""
                 : " (line " + e.getLocation().getLineNr() + ", column "

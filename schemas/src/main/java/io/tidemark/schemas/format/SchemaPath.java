@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a schema, such as {@code /customer/address}. Its text is built only for a message. Immutable. */
+/** A location in a schema, such as {@code /customer/address}. Its text is built only for a message. Immutable. */
 public final class SchemaPath {
     public static final SchemaPath ROOT = new SchemaPath(null, "", 0);
 

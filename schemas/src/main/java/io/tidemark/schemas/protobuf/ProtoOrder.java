@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /**
  * Sorts all that a client may reorder when it prints a file again: imports, fields, oneofs, values of enums, extensions
- * and reserved numbers. Each declared message keeps its place, because records name it by that.
+ * and reserved numbers. Each declared message keeps its position, because records name it by that.
  */
 final class ProtoOrder {
     /** Any fixed order will do. */
@@ -75,13 +75,13 @@ final class ProtoOrder {
                 .boxed()
                 .sorted(comparing(index -> given.get(index).getName()))
                 .toList();
-        Map<Integer, Integer> places = new HashMap<>();
-        byName.forEach(index -> places.put(index, places.size()));
+        Map<Integer, Integer> positions = new HashMap<>();
+        byName.forEach(index -> positions.put(index, positions.size()));
         List<OneofDescriptorProto> sorted = byName.stream().map(given::get).toList();
         message.clearOneofDecl().addAllOneofDecl(sorted);
         message.getFieldBuilderList().stream()
                 .filter(FieldDescriptorProto.Builder::hasOneofIndex)
-                .forEach(field -> field.setOneofIndex(places.getOrDefault(field.getOneofIndex(), -1)));
+                .forEach(field -> field.setOneofIndex(positions.getOrDefault(field.getOneofIndex(), -1)));
     }
 
     /** The types of maps follow the order of their fields. They change places only with each other. */

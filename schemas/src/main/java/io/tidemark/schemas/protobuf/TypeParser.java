@@ -80,7 +80,7 @@ final class TypeParser {
                 messageStatement(message, mapEntries);
             }
         });
-        // Records name a message by its place, and clients count only those that the text declares. So unlike with
+        // Records name a message by its position, and clients count only those that the text declares. So unlike with
         // protoc, the types of maps come last.
         message.addAllNestedType(mapEntries);
         depth--;

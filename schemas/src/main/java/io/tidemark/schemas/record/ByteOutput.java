@@ -29,7 +29,7 @@ final class ByteOutput extends OutputStream {
 
     @Override
     public void write(int value) {
-        makeRoom(1);
+        ensureCapacity(1);
         bytes[size++] = (byte) value;
     }
 
@@ -40,7 +40,7 @@ final class ByteOutput extends OutputStream {
 
     @Override
     public void write(byte[] source, int from, int length) {
-        makeRoom(length);
+        ensureCapacity(length);
         System.arraycopy(source, from, bytes, size, length);
         size += length;
     }
@@ -93,7 +93,7 @@ final class ByteOutput extends OutputStream {
         return Bytes.wrap(Arrays.copyOf(bytes, size));
     }
 
-    private void makeRoom(int length) {
+    private void ensureCapacity(int length) {
         if (length <= bytes.length - size) {
             return;
         }

@@ -13,7 +13,7 @@ final class CountedKeyword extends AbstractKeywordValidator {
     private final Check check;
 
     interface Check {
-        void run(ExecutionContext run, JsonNode node, JsonNode root, NodePath place);
+        void run(ExecutionContext run, JsonNode node, JsonNode root, NodePath path);
     }
 
     CountedKeyword(SchemaLocation location, Keyword keyword, JsonNode value, KeywordCost cost, Check check) {
@@ -23,12 +23,12 @@ final class CountedKeyword extends AbstractKeywordValidator {
     }
 
     @Override
-    public void validate(ExecutionContext run, JsonNode node, JsonNode root, NodePath place) {
+    public void validate(ExecutionContext run, JsonNode node, JsonNode root, NodePath path) {
         JsonValidation validation = (JsonValidation) run;
-        validation.enter(cost.steps(node, () -> validation.notesAt(place)));
+        validation.enter(cost.steps(node, () -> validation.notesAt(path)));
         try {
             int kept = run.getErrors().size() + 1;
-            check.run(run, node, root, place);
+            check.run(run, node, root, path);
             while (run.getErrors().size() > kept) {
                 run.getErrors().removeLast();
             }

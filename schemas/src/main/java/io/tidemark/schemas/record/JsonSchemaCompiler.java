@@ -216,7 +216,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
                 throws Exception {
             if (getValue().equals(REF)) {
                 Target target = target(document.target(parent.getSchemaNode()));
-                return (run, node, root, place) -> target.schema.orElseThrow().validate(run, node, root, place);
+                return (run, node, root, path) -> target.schema.orElseThrow().validate(run, node, root, path);
             }
             if (wantsMembers && (getValue().equals("oneOf") || getValue().equals("anyOf"))) {
                 value.forEach(JsonSchemaCompiler.this::target);
@@ -225,9 +225,9 @@ final class JsonSchemaCompiler implements AutoCloseable {
             // The library would compare the values of an object too.
             return !getValue().equals("uniqueItems")
                     ? check
-                    : (run, node, root, place) -> {
+                    : (run, node, root, path) -> {
                         if (node.isArray()) {
-                            check.run(run, node, root, place);
+                            check.run(run, node, root, path);
                         }
                     };
         }

@@ -62,12 +62,12 @@ final class JsonValidation extends ExecutionContext {
     }
 
     private static MisfitException misfit(Error error) {
-        NodePath place = error.getInstanceLocation();
+        NodePath path = error.getInstanceLocation();
         MisfitException misfit = new MisfitException(error.getMessage());
-        for (int i = place.getNameCount() - 1; i >= 0; i--) {
-            misfit = place.getElement(i) instanceof Number index
+        for (int i = path.getNameCount() - 1; i >= 0; i--) {
+            misfit = path.getElement(i) instanceof Number index
                     ? misfit.inElement(index.longValue())
-                    : misfit.inField(place.getName(i));
+                    : misfit.inField(path.getName(i));
         }
         return misfit;
     }
@@ -89,7 +89,7 @@ final class JsonValidation extends ExecutionContext {
         depth--;
     }
 
-    long notesAt(NodePath place) {
-        return getAnnotations().asMap().getOrDefault(place, List.of()).size();
+    long notesAt(NodePath path) {
+        return getAnnotations().asMap().getOrDefault(path, List.of()).size();
     }
 }

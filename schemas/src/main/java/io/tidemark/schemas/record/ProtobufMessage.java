@@ -32,7 +32,7 @@ final class ProtobufMessage {
     private final int depth;
 
     /** For each occurrence of a known field: its number in the high half, and the position of its tag in the low half. */
-    private long[] places = new long[8];
+    private long[] positions = new long[8];
 
     private int count;
 
@@ -95,7 +95,7 @@ final class ProtobufMessage {
         long index = 0;
         try {
             for (int i = firstOf(field.getNumber()); i < count && numberAt(i) == field.getNumber(); i++) {
-                ByteInput in = new ByteInput(bytes, (int) places[i], bytes.length);
+                ByteInput in = new ByteInput(bytes, (int) positions[i], bytes.length);
                 if (!ProtobufWire.isPacked(field, ProtobufWire.readTag(in))) {
                     action.accept(read(field, in));
                     index++;
@@ -118,10 +118,10 @@ final class ProtobufMessage {
             if (field == null) {
                 ProtobufWire.skip(WireFormat.getTagWireType(tag), in);
             } else if (skipValues(field, tag, in)) {
-                if (count >= places.length) {
-                    places = Arrays.copyOf(places, 2 * count);
+                if (count >= positions.length) {
+                    positions = Arrays.copyOf(positions, 2 * count);
                 }
-                places[count++] = ((long) field.getNumber() << Integer.SIZE) | position;
+                positions[count++] = ((long) field.getNumber() << Integer.SIZE) | position;
             }
         }
         return this;
@@ -144,7 +144,7 @@ final class ProtobufMessage {
         if (!type.getRealOneofs().isEmpty()) {
             dropReplacedMembers();
         }
-        Arrays.sort(places, 0, count);
+        Arrays.sort(positions, 0, count);
         return this;
     }
 
@@ -162,25 +162,25 @@ final class ProtobufMessage {
                 isKept = isOnlyMemberSoFar.merge(oneof, isLastMember, Boolean::logicalAnd);
             }
             if (isKept) {
-                places[--kept] = places[i];
+                positions[--kept] = positions[i];
             }
         }
         count -= kept;
-        System.arraycopy(places, kept, places, 0, count);
+        System.arraycopy(positions, kept, positions, 0, count);
     }
 
     private int numberAt(int index) {
-        return (int) (places[index] >>> Integer.SIZE);
+        return (int) (positions[index] >>> Integer.SIZE);
     }
 
-    /** Returns the index of the first place that has at least this field number. */
+    /** Returns the index of the first position that has at least this field number. */
     private int firstOf(int number) {
-        int found = Arrays.binarySearch(places, 0, count, (long) number << Integer.SIZE);
+        int found = Arrays.binarySearch(positions, 0, count, (long) number << Integer.SIZE);
         return found < 0 ? -found - 1 : found;
     }
 
     private ByteInput contentAt(int index) {
-        ByteInput in = new ByteInput(bytes, (int) places[index], bytes.length);
+        ByteInput in = new ByteInput(bytes, (int) positions[index], bytes.length);
         in.readVarint();
         return in;
     }

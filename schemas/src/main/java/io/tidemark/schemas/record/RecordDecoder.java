@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RecordDecoder {
     /**
-     * A record of a few bytes can fail after megabytes of JSON. It takes no room in its page, and a page decodes it
+     * A record of a few bytes can fail after megabytes of JSON. It takes no space in its page, and a page decodes it
      * twice. So such JSON counts in the {@link CpuBudget} with a high price: about ten such records end a page.
      */
     private static final Duration COST_OF_WASTED_BYTE = Duration.ofNanos(250);

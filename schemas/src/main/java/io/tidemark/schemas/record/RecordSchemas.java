@@ -2,7 +2,7 @@ package io.tidemark.schemas.record;
 
 import io.tidemark.RecordPlugins;
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.record.ValueCheck;
 import io.tidemark.registry.subject.Subject;
 import io.tidemark.registry.subject.SubjectVersion;
@@ -41,7 +41,7 @@ public final class RecordSchemas {
     }
 
     /** Returns the plugins that validate and decode records with the schemas of a registry. */
-    public static RecordPlugins plugins(SchemaRegistry registry, RecordFilter.Compiler filters, Clock clock) {
+    public static RecordPlugins plugins(SchemaRegistry registry, DeliveryFilter.Compiler filters, Clock clock) {
         RecordSchemas schemas = new RecordSchemas(registry.lookup(), clock);
         return new RecordPlugins(schemas::newCheck, () -> new RecordDecoder(registry.lookup())::decode, filters);
     }

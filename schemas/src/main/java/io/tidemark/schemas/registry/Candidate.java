@@ -52,7 +52,7 @@ record Candidate(SchemaSource source, SchemaContent content, UUID looseFingerpri
                 .orElse(asGiven);
     }
 
-    /** Returns whether its messages have other places than in the text of the request. */
+    /** Returns whether its messages have other positions than in the text of the request. */
     boolean isRenumbered() {
         return !source.descriptor().isEmpty();
     }

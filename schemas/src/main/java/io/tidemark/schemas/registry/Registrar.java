@@ -81,7 +81,7 @@ public final class Registrar {
                     + effective.levelOrDefault() + ". " + String.join(" ", messages));
         }
         int number = nextNumber(subject);
-        requireRoom(subject, candidate, number);
+        requireCapacity(subject, candidate, number);
         return add(subject, candidate.asVersion(number, ids.idOf(candidate.content())));
     }
 
@@ -122,7 +122,7 @@ public final class Registrar {
             throw SchemaError.NOT_PERMITTED.exception("Version " + number + " of the subject "
                     + SchemaException.quoted(subject.name()) + " already exists with a different schema or id.");
         }
-        requireRoom(subject, candidate, number);
+        requireCapacity(subject, candidate, number);
         ids.addImported(schema);
         return add(subject, candidate.asVersion(number, schema.id()));
     }
@@ -153,14 +153,14 @@ public final class Registrar {
     }
 
     /** Checks the limits before an id is used up. */
-    private void requireRoom(Subject subject, Candidate candidate, int number) {
+    private void requireCapacity(Subject subject, Candidate candidate, int number) {
         Subject larger = subject.with(List.of(candidate.asVersion(number, Integer.MAX_VALUE)));
         if (larger.versions().size() > SchemaLimits.MAX_VERSIONS || !RegistryStore.fits(larger)) {
             throw SchemaError.TOO_LARGE.exception(
                     "The subject " + SchemaException.quoted(subject.name()) + " has reached its limit with "
                             + subject.versions().size() + " versions. Permanently delete old versions.");
         }
-        quota.requireRoomFor(subject);
+        quota.requireCapacityFor(subject);
     }
 
     private static RegistryStore.Change<SubjectVersion> add(Subject subject, SubjectVersion version) {

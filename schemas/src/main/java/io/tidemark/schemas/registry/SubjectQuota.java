@@ -21,19 +21,19 @@ final class SubjectQuota {
     }
 
     /** @throws SchemaException if the subject is not in use yet, and there is no room for another one */
-    void requireRoomFor(Subject subject) {
+    void requireCapacityFor(Subject subject) {
         if (!subject.isUnused() || subject.name().equals(Subject.GLOBAL)) {
             return;
         }
-        long knownRoom = uncounted.getAndDecrement();
-        if (knownRoom > 0) {
+        long knownCapacity = uncounted.getAndDecrement();
+        if (knownCapacity > 0) {
             return;
         }
-        long room = maxSubjects - store.subjects().count();
-        if (room <= 0) {
+        long capacity = maxSubjects - store.subjects().count();
+        if (capacity <= 0) {
             throw SchemaError.TOO_LARGE.exception(
                     "The registry has " + maxSubjects + " subjects, which is the limit. Delete some permanently.");
         }
-        uncounted.set(room / 10);
+        uncounted.set(capacity / 10);
     }
 }

@@ -70,7 +70,7 @@ public final class SubjectSettings {
         return store.change(name, subject -> {
             Subject changed = subject.with(newSettings.apply(subject));
             if (!changed.isUnused()) {
-                quota.requireRoomFor(subject);
+                quota.requireCapacityFor(subject);
             }
             return new RegistryStore.Change<>(changed, subject.settings());
         });

@@ -176,7 +176,7 @@ final class ProtobufSchemaTest {
         // nothing | it is empty
         hello | nor a descriptor in base64
         """)
-    void invalidSchemaIsRefusedWithPlaceAndCause(String text, String cause) {
+    void invalidSchemaIsRefusedWithPositionAndCause(String text, String cause) {
         assertRefused(SchemaError.BAD_SCHEMA, () -> parse(text)).contains(cause);
     }
 

@@ -11,7 +11,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.RecordFilter.Verdict;
+import io.tidemark.delivery.DeliveryFilter.Verdict;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.layout.StoreLayout;
@@ -34,7 +34,7 @@ final class DecodedDeliveryTest {
     private final RegistryEnvironment env = new RegistryEnvironment();
     private final int id = env.register("orders-value", SchemaType.AVRO, ORDER);
     private final List<List<DeliveredRecord>> calls = new ArrayList<>();
-    private SubscriberInvoker.Answer answer = new SubscriberInvoker.Answer.Handled();
+    private SubscriberInvoker.Response response = new SubscriberInvoker.Response.Handled();
 
     @Test
     void decodableValuesGetJsonAndOthersPassUnchanged() {
@@ -160,10 +160,10 @@ final class DecodedDeliveryTest {
     void deadLetterKeepsTheStoredBytesAndIsRedrivenAsJson() {
         subscribe(true);
         append(tagged(id, "02"));
-        answer = new SubscriberInvoker.Answer.Failed(Optional.empty(), "no");
+        response = new SubscriberInvoker.Response.Failed(Optional.empty(), "no");
         deliver();
 
-        answer = new SubscriberInvoker.Answer.Handled();
+        response = new SubscriberInvoker.Response.Handled();
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         deliver();
 
@@ -215,7 +215,7 @@ final class DecodedDeliveryTest {
         env.process.subscriptions().wakeDueAndMeasureLag(due::add);
         SubscriberInvoker function = (name, records) -> {
             calls.add(records);
-            return answer;
+            return response;
         };
         due.forEach(
                 partition -> env.process.subscriptions().deliver(partition, function, RequestDeadline.NONE, _ -> {}));

@@ -109,9 +109,9 @@ final class ProtobufCodecTest {
             assertThat(decoded(data)).isEqualTo(printed(data));
             CODEC.check(data);
 
-            int place = 1 + random.nextInt(data.length - 1);
+            int position = 1 + random.nextInt(data.length - 1);
             // protobuf-java takes each varint of ten bytes for negative, whatever its last byte is.
-            data[place] ^= (byte) (data[place] == 1 && data[place - 1] < 0 ? 2 : 1 << random.nextInt(Byte.SIZE));
+            data[position] ^= (byte) (data[position] == 1 && data[position - 1] < 0 ? 2 : 1 << random.nextInt(Byte.SIZE));
             // Each of the two refuses some damage that the other one skips.
             decoded(data)
                     .ifPresent(json ->

@@ -3,7 +3,7 @@ package io.tidemark.schemas.record;
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.HeapShare;
-import io.tidemark.delivery.RecordFilter;
+import io.tidemark.delivery.DeliveryFilter;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.registry.subject.SchemaType;
 import io.tidemark.schemas.registry.SchemaDefinition;
@@ -26,7 +26,7 @@ final class RegistryEnvironment {
     final SchemaRegistry other = new SchemaRegistry(log.process().registryStore());
 
     RegistryEnvironment() {
-        process.use(RecordSchemas.plugins(registry, RecordFilter.Compiler.NONE, log.clock()));
+        process.use(RecordSchemas.plugins(registry, DeliveryFilter.Compiler.NONE, log.clock()));
     }
 
     int register(String subject, SchemaType type, String schema) {

@@ -279,7 +279,7 @@ final class JavaClientSpellingsTest {
         return new SchemaDefinition(SchemaType.PROTOBUF, text, List.of());
     }
 
-    /** Returns the places and names of the messages that a record can be, as generated code counts them. */
+    /** Returns the positions and names of the messages that a record can be, as generated code counts them. */
     private static List<String> numbers(List<DescriptorProto> messages, String outer) {
         List<String> all = new ArrayList<>();
         for (int i = 0; i < messages.size(); i++) {

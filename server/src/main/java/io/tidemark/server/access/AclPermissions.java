@@ -17,9 +17,9 @@ record AclPermissions(Authorizer authorizer, AuthorizableRequestContext caller, 
     private static final char ESCAPE = '~';
 
     /**
-     * Kafka's authorizer can throw, or loop for ever, if the name of an ACL sorts before the wildcard, as "$jobs" does. So
-     * it gets such names behind an escape character, in ACLs and in questions. That keeps equal names and prefixes. It
-     * changes no valid name of a topic, so the group coordinator can ask about topics directly.
+     * Kafka's authorizer can throw, or loop for ever, if the name of an ACL sorts before the wildcard, as "$jobs" does.
+     * So it gets such names behind an escape character, in ACLs and in permission checks. That keeps equal names and
+     * prefixes. It changes no valid name of a topic, so the group coordinator can ask about topics directly.
      */
     static ResourcePattern forAuthorizer(ResourcePattern pattern) {
         String name = pattern.name();

@@ -36,7 +36,7 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
                         .toList(),
                 missing,
                 peak().map(peak -> capacity(peak, mean)).orElse(null),
-                new Cost.Ceiling(cents(savedByCeiling())),
+                new Cost.Cap(cents(savedByCap())),
                 clients());
     }
 
@@ -51,8 +51,8 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
         return isKnown ? peaks.stream().reduce(Requests::plus) : Optional.empty();
     }
 
-    /** A few small uploads cost less than the one large upload that a ceiling would make of them. */
-    private double savedByCeiling() {
+    /** A few small uploads cost less than the one large upload that a cap would make of them. */
+    private double savedByCap() {
         return Math.max(
                 0,
                 servers.stream()
@@ -105,7 +105,7 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
                         client.key().clientId(),
                         client.key().address(),
                         client.key().cause(),
-                        client.slowedByCeiling(),
+                        client.slowedByCap(),
                         client.requests(),
                         client.last().truncatedTo(ChronoUnit.SECONDS).toString()))
                 .toList();

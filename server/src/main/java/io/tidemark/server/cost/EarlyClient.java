@@ -33,8 +33,10 @@ record EarlyClient(Key key, long requests, Instant last) {
                 .toList();
     }
 
-    /** Returns whether a ceiling would slow the client. Each stream is probed now and then, and waiting does not slow it. */
-    String slowedByCeiling() {
+    /**
+     * Returns whether a cap would slow the client. Each stream is probed now and then, and waiting does not slow it.
+     */
+    String slowedByCap() {
         return switch (key.cause()) {
             case "immediate" -> "no";
             case "probe" -> "maybe";

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param seconds the time that {@code mean} and {@code peak} cover
  * @param recent the rates of the last whole minute
  * @param peak the highest rates of a minute; empty in the server's first minute
- * @param avoidable the part of {@code mean} that a ceiling of 0 early flushes would save
+ * @param avoidable the part of {@code mean} that a cap of 0 early flushes would save
  */
 record ServerUsage(
         String address,

@@ -83,7 +83,7 @@ final class HttpExchange {
     private final RequestBodyReceiver body;
     private final ReplySender sender;
     private final MemoryQueue.Share headMemory;
-    private final MemoryQueue.Share splitPlace;
+    private final MemoryQueue.Share splitPermit;
     private final MemoryQueue.Share splitReply;
     private final long startNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -124,7 +124,7 @@ final class HttpExchange {
         this.sender = new ReplySender(request.response());
         this.headMemory = requests.capacity().requests().newShare();
         this.splitReply = requests.splitReplies().newShare();
-        this.splitPlace = requests.splitPlaces().newShare();
+        this.splitPermit = requests.splitPermits().newShare();
         this.replyBudget = requests.capacity().requests();
         this.replyMemory = replyBudget.newShare();
     }
@@ -285,7 +285,7 @@ final class HttpExchange {
         enter(State.WAITING_FOR_MEMORY);
         Runnable start = () -> whenGranted(replyMemory, HttpLimits.MAX_CARRIED_BYTES, () -> work(answer));
         if (isSplit) {
-            whenGranted(splitPlace, 1, () -> whenGranted(splitReply, HttpLimits.MAX_CARRIED_BYTES, start));
+            whenGranted(splitPermit, 1, () -> whenGranted(splitReply, HttpLimits.MAX_CARRIED_BYTES, start));
         } else {
             start.run();
         }
@@ -324,7 +324,7 @@ final class HttpExchange {
 
     private void answered(ApiReply reply) {
         enter(State.SENDING);
-        splitPlace.set(0);
+        splitPermit.set(0);
         splitReply.set(isSplit && reply.next().isEmpty() ? reply.body().size() : 0);
         body.release();
         if (ended.isDone()) {
@@ -488,7 +488,7 @@ final class HttpExchange {
         unfinished.flatMap(ApiReply::next).ifPresent(next -> next.due().cancel(false));
         body.release();
         replyMemory.set(0);
-        splitPlace.set(0);
+        splitPermit.set(0);
         splitReply.set(0);
         headMemory.set(0);
     }
@@ -520,7 +520,7 @@ final class HttpExchange {
             }
         } else if (state == State.WAITING_FOR_MEMORY) {
             if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
-                splitPlace.set(0);
+                splitPermit.set(0);
                 splitReply.set(0);
                 body.release();
                 stopWaiting();

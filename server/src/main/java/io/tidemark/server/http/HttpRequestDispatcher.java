@@ -58,7 +58,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final CpuLimit largeCpu;
 
     /** The splits of reads wait here, each for one unit. So they leave half of the large threads to other requests. */
-    private final MemoryQueue splitPlaces;
+    private final MemoryQueue splitPermits;
 
     /** A reader on a slow line leaves many replies unsent. So those of splits get only half of the memory for replies. */
     private final MemoryQueue splitReplies;
@@ -78,8 +78,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.small = Executors.newFixedThreadPool(SMALL_THREADS, environment.threads("http-small"));
         this.large = Executors.newFixedThreadPool(capacity.largeThreads(), environment.threads("http-large"));
         this.largeCpu = new CpuLimit(Math.max(1, capacity.largeThreads() * 3 / 4));
-        int places = Math.min(Runtime.getRuntime().availableProcessors(), capacity.largeThreads() / 2);
-        this.splitPlaces = MemoryQueue.gate(Math.max(1, places));
+        int permits = Math.min(Runtime.getRuntime().availableProcessors(), capacity.largeThreads() / 2);
+        this.splitPermits = MemoryQueue.gate(Math.max(1, permits));
         this.splitReplies = MemoryQueue.gate(capacity.replies().budget().limitBytes() / 2);
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
     }
@@ -123,11 +123,14 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         return splitReplies;
     }
 
-    MemoryQueue splitPlaces() {
-        return splitPlaces;
+    MemoryQueue splitPermits() {
+        return splitPermits;
     }
 
-    /** Works like {@link #work} for a request that holds one of the {@link #splitPlaces}. It takes no place of a long write. */
+    /**
+     * Works like {@link #work} for a request that holds one of the {@link #splitPermits}. It takes no permit of a long
+     * write.
+     */
     CompletableFuture<ApiReply> workOnSplit(Supplier<ApiReply> answer) {
         return CompletableFuture.supplyAsync(() -> CpuLimit.UNSHARED.call(answer), large);
     }

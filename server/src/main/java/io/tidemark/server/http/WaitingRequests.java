@@ -4,20 +4,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts the event streams, or the long polls. If all places are taken, a user who has only a few still gets one. So
+ * Counts the event streams, or the long polls. If all permits are taken, a user who has only a few still gets one. So
  * one user cannot lock out the others. Thread-safe.
  */
 final class WaitingRequests {
-    private final int places;
+    private final int permits;
     private final Map<String, Integer> byUser = new HashMap<>();
     private int count;
 
-    WaitingRequests(int places) {
-        this.places = places;
+    WaitingRequests(int permits) {
+        this.permits = permits;
     }
 
     synchronized boolean tryAdd(String user) {
-        boolean fits = count < places || (count < 2 * places && byUser.getOrDefault(user, 0) < places / 8);
+        boolean fits = count < permits || (count < 2 * permits && byUser.getOrDefault(user, 0) < permits / 8);
         if (fits) {
             count++;
             byUser.merge(user, 1, Integer::sum);

@@ -12,7 +12,7 @@ import io.tidemark.server.kafka.admin.AuthorizedOperations;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.runtime.Release;
-import io.tidemark.wire.Rights;
+import io.tidemark.wire.CallerPermissions;
 import io.tidemark.wire.ServerList;
 import io.tidemark.wire.SubscriptionNameList;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The HTTP routes for the caller's rights, the servers, and the subscriptions of all topics. Thread-safe. */
+/** The HTTP routes for the caller's permissions, the servers, and the subscriptions of all topics. Thread-safe. */
 public final class OverviewRoutes {
     private final RestResourcePathAndName cluster;
     private final ClusterMembership servers;
@@ -43,13 +43,13 @@ public final class OverviewRoutes {
 
     public Map<String, RouteHandler> byId() {
         return Map.of(
-                "getRights", this::rights,
+                "getRights", this::permissions,
                 "listServers", request -> listServers(),
                 "listSubscriptionNames", request -> listSubscriptions(request.permissions()));
     }
 
     /** Reads only the ACLs, so the answer does not reveal whether the topic or the group exists. */
-    private ApiReply rights(ApiRequest request) {
+    private ApiReply permissions(ApiRequest request) {
         PermissionChecker checker = request.permissions();
         Permissions caller = checker.caller().permissions();
         boolean mayCreate = checker.allowsOnCluster(AclOperation.CREATE)
@@ -62,7 +62,7 @@ public final class OverviewRoutes {
         if (checker.allowsOnCluster(AclOperation.DELETE)) {
             onCluster.add(AclOperation.DELETE.name());
         }
-        Rights rights = new Rights(
+        CallerPermissions permissions = new CallerPermissions(
                 cluster.part("rights").metadata(),
                 mayCreate,
                 mayCreateQueues,
@@ -74,7 +74,7 @@ public final class OverviewRoutes {
                 request.query()
                         .text("group_id")
                         .map(group -> AuthorizedOperations.names(caller, ResourceType.GROUP, group)));
-        return ApiReply.json(200, rights);
+        return ApiReply.json(200, permissions);
     }
 
     private ApiReply listServers() {

@@ -108,7 +108,7 @@ public final class QuotaCounter {
     }
 
     /** Returns how many bytes the quota allows at once now; negative if it is exceeded. */
-    public synchronized long roomBytes() {
+    public synchronized long freeBytes() {
         return (long) (((double) limit - (double) rate.metricValue()) * WINDOW_SECONDS);
     }
 
@@ -117,7 +117,7 @@ public final class QuotaCounter {
      * last bytes, and leave nothing for a consumer that needs only a few.
      */
     public synchronized long fetchBytes() {
-        return Math.max(roomBytes(), windowBytes() / 5);
+        return Math.max(freeBytes(), windowBytes() / 5);
     }
 
     /** Returns whether the clients were throttled within Kafka's window. The quota then decides their rate. */

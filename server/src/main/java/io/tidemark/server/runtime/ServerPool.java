@@ -33,7 +33,7 @@ public enum ServerPool {
     HTTP_REPLIES(16),
     /** The newest batches, for consumers at the end of a partition. Local stores need no such cache. */
     RECENT_BATCHES(16),
-    /** The steps from which lookups by time are answered. Only a server that owns its stores has them. */
+    /** The in-memory time index. Only a server that owns its stores has them. */
     TIME_STEPS(80);
 
     private final int divisor;

@@ -55,7 +55,7 @@ final class RefusedAclChangesIT {
     }
 
     @AfterEach
-    void adminHasAllRightsAndThereAreNoOthers() throws Exception {
+    void adminHasAllPermissionsAndThereAreNoOthers() throws Exception {
         assertThat(kafka.describeAcls(AclBindingFilter.ANY).values().get()).hasSameElementsAs(Admins.aclsOf(ADMIN));
     }
 

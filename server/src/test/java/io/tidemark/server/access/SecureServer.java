@@ -62,7 +62,7 @@ public record SecureServer(LocalServer server, TestCertificates certificates, Te
         return server.security().orElseThrow();
     }
 
-    /** Adds a user without rights, with the password of {@link #passwordOf}. */
+    /** Adds a user without permissions, with the password of {@link #passwordOf}. */
     public void addUser(String user) {
         security().rules().change(store -> store.putUser(user, Scram.credentialOf(passwordOf(user))));
     }

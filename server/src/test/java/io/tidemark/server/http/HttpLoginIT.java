@@ -145,7 +145,7 @@ class HttpLoginIT {
     }
 
     @Test
-    void tokenHasTheRightsOfItsOwnUserAndNotOfAStoredOne() {
+    void tokenHasThePermissionsOfItsOwnUserAndNotOfAStoredOne() {
         String topic = newTopic();
         SecureHttpClient client =
                 stranger.with("Authorization", "Bearer " + secure.issuer().token(ADMIN, Duration.ofHours(1)));

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.invocation.FunctionInvocation;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ class LambdaInvokeApiIT {
 
     @Test
     void invokeReturnsTheResponseOfTheFunction() {
-        HttpAnswer reply = post(PATH, Map.of(), "{\"topics\":[\"a\"],\"n\":1}");
+        ApiResponse reply = post(PATH, Map.of(), "{\"topics\":[\"a\"],\"n\":1}");
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.text()).isEqualTo("{\"topics\":[\"a\"],\"n\":1}");
@@ -68,7 +68,7 @@ class LambdaInvokeApiIT {
 
     @Test
     void eventOfAnotherServiceFailsAnHttpFunction() {
-        HttpAnswer reply = post("/2015-03-31/functions/produce/invocations", Map.of(), "{\"awslogs\":{}}");
+        ApiResponse reply = post("/2015-03-31/functions/produce/invocations", Map.of(), "{\"awslogs\":{}}");
 
         assertThat(reply.headers()).containsEntry("x-amz-function-error", "Unhandled");
         assertThat(reply.json().path("errorMessage").asText()).contains("this event was not stored");
@@ -81,7 +81,7 @@ class LambdaInvokeApiIT {
 
     @Test
     void invokingAnUnknownFunctionReturns404() {
-        HttpAnswer reply = post("/2015-03-31/functions/other/invocations", Map.of(), "{}");
+        ApiResponse reply = post("/2015-03-31/functions/other/invocations", Map.of(), "{}");
 
         assertThat(reply.status()).isEqualTo(404);
         assertThat(reply.body().utf8()).isEqualTo("{\"Type\":\"User\",\"Message\":\"Function not found: other\"}");
@@ -90,7 +90,7 @@ class LambdaInvokeApiIT {
 
     @Test
     void invokeReportsFunctionExceptionInHeaderAndBody() {
-        HttpAnswer reply = post("/2015-03-31/functions/broken/invocations", Map.of(), "{}");
+        ApiResponse reply = post("/2015-03-31/functions/broken/invocations", Map.of(), "{}");
 
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.headers()).containsEntry("x-amz-function-error", "Unhandled");
@@ -125,7 +125,7 @@ class LambdaInvokeApiIT {
 
     @Test
     void nonPostRequestIsRejected() {
-        HttpAnswer reply = SERVER.send("GET", PATH, Map.of(), "");
+        ApiResponse reply = SERVER.send("GET", PATH, Map.of(), "");
 
         assertThat(reply.status()).isEqualTo(405);
         assertThat(reply.headers()).containsEntry("allow", "POST");
@@ -142,7 +142,7 @@ class LambdaInvokeApiIT {
                 .contains("nothing at this path");
     }
 
-    private static void assertRejected(int status, String type, HttpAnswer reply) {
+    private static void assertRejected(int status, String type, ApiResponse reply) {
         assertThat(reply.status()).isEqualTo(status);
         assertThat(reply.headers()).containsEntry("x-amzn-errortype", type);
     }
@@ -151,7 +151,7 @@ class LambdaInvokeApiIT {
         return post(PATH.replace("echo", name), Map.of(), event).json();
     }
 
-    private static HttpAnswer post(String path, Map<String, String> headers, String body) {
+    private static ApiResponse post(String path, Map<String, String> headers, String body) {
         return SERVER.send("POST", path, headers, body);
     }
 }

@@ -8,7 +8,7 @@ import io.tidemark.api.TestDependencies;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -72,7 +72,7 @@ final class LongRequestsIT {
                     "{\"headers\":[" + header + "],\"value\":{\"type\":\"STRING\",\"data\":\"x\"}}");
         }
 
-        HttpAnswer page = server.send("GET", RECORDS, Map.of(), "");
+        ApiResponse page = server.send("GET", RECORDS, Map.of(), "");
 
         assertThat(page.json().path("data").size()).isBetween(1, 3);
         assertThat(page.json().has("next_page_token")).isTrue();

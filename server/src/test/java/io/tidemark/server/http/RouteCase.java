@@ -19,7 +19,8 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * A valid request, and the rights that it needs. Words with a $ stand for what {@link RoutePermissionsIT} has prepared.
+ * A valid request, and the permissions that it needs. Words with a $ stand for what {@link RoutePermissionsIT} has
+ * prepared.
  *
  * @param request the method and the path
  * @param body JSON with ' in place of "

@@ -190,7 +190,7 @@ class RoutePermissionsIT {
                     new AccessControlEntry("User:" + USER, "*", need.operation(), type));
         }
 
-        /** Returns a client of the user, who now has exactly these rights. */
+        /** Returns a client of the user, who now has exactly these permissions. */
         SecureHttpClient userWith(List<Need> needs) {
             return userWithAcls(needs.stream()
                     .map(need -> acl(need, AclPermissionType.ALLOW))
@@ -286,7 +286,7 @@ class RoutePermissionsIT {
     }
 
     @Test
-    void userWithoutRightsReadsChangesAndLearnsNothing() {
+    void userWithoutPermissionsReadsChangesAndLearnsNothing() {
         List<JsonNode> before = shared.state();
         SecureHttpClient user = shared.userWith(List.of());
         Data missing = new Data("-X", shared.producer());
@@ -308,7 +308,7 @@ class RoutePermissionsIT {
     }
 
     @Test
-    void allOtherRightsDoNotReplaceAMissingOne() {
+    void allOtherPermissionsDoNotReplaceAMissingOne() {
         List<JsonNode> before = shared.state();
 
         for (RouteCase request : RouteCase.ALL) {
@@ -348,7 +348,7 @@ class RoutePermissionsIT {
 
     @ParameterizedTest
     @FieldSource(CASES)
-    void routeWorksWithExactlyItsRights(RouteCase request) {
+    void routeWorksWithExactlyItsPermissions(RouteCase request) {
         Data data = List.of("GET", "HEAD").contains(request.method()) ? shared : Data.prepare();
 
         HttpResponse<String> answer;
@@ -408,7 +408,7 @@ class RoutePermissionsIT {
     }
 
     @Test
-    void urlAndErrorOfTheFunctionOfAQueueAreShownByTheRightsOfTheUser() throws IOException {
+    void urlAndErrorOfTheFunctionOfAQueueAreShownByThePermissionsOfTheUser() throws IOException {
         Data data = Data.prepare();
         String host = "127.0.0.1:" + FreePort.find();
         String url = "http://app:secret@" + host + "/hook?key=secret";

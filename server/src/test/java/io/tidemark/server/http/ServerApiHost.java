@@ -7,7 +7,7 @@ import io.tidemark.api.TestDependencies;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.common.Bytes;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.Security;
@@ -74,7 +74,7 @@ public final class ServerApiHost implements ApiHost {
     }
 
     @Override
-    public HttpAnswer send(String method, String target, Map<String, String> headers, byte[] body) {
+    public ApiResponse send(String method, String target, Map<String, String> headers, byte[] body) {
         StringBuilder head =
                 new StringBuilder(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n");
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
@@ -91,7 +91,7 @@ public final class ServerApiHost implements ApiHost {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    private static HttpAnswer parse(RawHttpClient.RawResponse response) {
+    private static ApiResponse parse(RawHttpClient.RawResponse response) {
         Map<String, String> headers = new TreeMap<>();
         response.text()
                 .lines()
@@ -100,7 +100,7 @@ public final class ServerApiHost implements ApiHost {
                 .map(line -> line.split(": ?", 2))
                 .forEach(header -> headers.put(header[0].toLowerCase(Locale.ROOT), header[1]));
         byte[] body = response.body().orElseThrow().getBytes(StandardCharsets.ISO_8859_1);
-        return new HttpAnswer(response.status().orElseThrow(), headers, Bytes.wrap(body));
+        return new ApiResponse(response.status().orElseThrow(), headers, Bytes.wrap(body));
     }
 
     HttpRequestDispatcher dispatcher() {

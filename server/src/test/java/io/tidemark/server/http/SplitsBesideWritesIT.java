@@ -8,7 +8,7 @@ import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.TestDependencies;
 import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.api.suite.InMemoryApiClient;
-import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.api.suite.InMemoryApiClient.ApiResponse;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.TestEnvironment;
@@ -33,7 +33,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A small server has two threads for large requests, and one place for a long one. 32 splits arrive, and take long. */
+/**
+ * A small server has two threads for large requests, and one permit for a long one. 32 splits arrive, and take long.
+ */
 final class SplitsBesideWritesIT {
     private static final String RECORDS = InMemoryApiClient.TOPICS + "/t/records";
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
@@ -42,7 +44,7 @@ final class SplitsBesideWritesIT {
             new ServerApiHost(ServerApiHost.capacityOf(192L << 20, Duration.ofDays(1)), List.of());
     private final ExecutorService callers = Executors.newCachedThreadPool();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
-    private final AtomicBoolean hasAskedForAPlace = new AtomicBoolean();
+    private final AtomicBoolean hasAskedForAPermit = new AtomicBoolean();
     private final AtomicInteger working = new AtomicInteger();
 
     @AfterEach
@@ -65,8 +67,8 @@ final class SplitsBesideWritesIT {
             public Optional<Item> get(ItemKey key) {
                 CpuBudget.charge(Duration.ofSeconds(1));
                 if (key.sortKey().equals("t")) {
-                    CpuBudget.requirePlace();
-                    hasAskedForAPlace.set(true);
+                    CpuBudget.requirePermit();
+                    hasAskedForAPermit.set(true);
                 } else if (key.equals(head) && !CpuBudget.isUsedUp()) {
                     working.incrementAndGet();
                     end.join();
@@ -76,7 +78,7 @@ final class SplitsBesideWritesIT {
         };
         TestProcess tidemark = new TestProcess(store.objects(), slow, ProductionRuntimeEnvironment.create());
         server.start(TestDependencies.of(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
-        List<CompletableFuture<HttpAnswer>> splits = Stream.generate(() -> CompletableFuture.supplyAsync(
+        List<CompletableFuture<ApiResponse>> splits = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> server.send(
                                 "GET",
                                 InMemoryApiClient.TOPICS + "/read/records?partition=0",
@@ -89,13 +91,13 @@ final class SplitsBesideWritesIT {
 
         String record =
                 "{\"partition_id\":%d,\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(100_000) + "\"}}";
-        HttpAnswer write =
+        ApiResponse write =
                 server.send("POST", RECORDS, JSON, record.formatted(0) + record.formatted(1) + record.formatted(2));
 
         assertThat(write.values())
                 .extracting(report -> report.path("error_code").asInt())
                 .containsExactly(200, 200, 200);
-        assertThat(hasAskedForAPlace).isTrue();
+        assertThat(hasAskedForAPermit).isTrue();
         assertThat(working).hasValue(1);
         end.complete(true);
         assertThat(splits)

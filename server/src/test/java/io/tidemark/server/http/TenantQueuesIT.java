@@ -49,10 +49,10 @@ final class TenantQueuesIT {
 
         JsonNode queue = acme.json("PUT", FURTHER, "{}");
 
-        String letters = queue.path("dead_letter_topic").asText();
-        assertThat(letters).startsWith("dlq.acme.workers.");
-        assertThat(acme.get("topics/" + letters + "/records").statusCode()).isEqualTo(200);
-        assertThat(other.get("topics/" + letters + "/records").statusCode()).isEqualTo(403);
+        String deadLetters = queue.path("dead_letter_topic").asText();
+        assertThat(deadLetters).startsWith("dlq.acme.workers.");
+        assertThat(acme.get("topics/" + deadLetters + "/records").statusCode()).isEqualTo(200);
+        assertThat(other.get("topics/" + deadLetters + "/records").statusCode()).isEqualTo(403);
     }
 
     @Test

@@ -493,7 +493,7 @@ final class BadInputIT {
         long endNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
         while (true) {
             Set<Errors> errors =
-                    Answers.errors(client.call(RawClient.request(request)), request.highestSupportedVersion());
+                    KafkaResponses.errors(client.call(RawClient.request(request)), request.highestSupportedVersion());
             if (errors.stream().noneMatch(error -> error.exception() instanceof RetriableException)) {
                 return errors;
             }

@@ -79,13 +79,13 @@ final class ChangeLogIT {
 
             try (RawClient ann = RawClient.loggedIn(server, "ann")) {
                 for (PermissionCases.Case each : cases.all()) {
-                    List<AclBinding> rights = each.needs().stream()
+                    List<AclBinding> permissions = each.needs().stream()
                             .map(need -> need.acl("ann", AclPermissionType.ALLOW))
                             .toList();
                     ann.call(each.request(each.lastVersion()));
-                    server.security().rules().change(store -> store.addAcls(rights));
+                    server.security().rules().change(store -> store.addAcls(permissions));
                     ann.call(each.request(each.lastVersion()));
-                    server.security().rules().change(store -> store.removeAcls(rights));
+                    server.security().rules().change(store -> store.removeAcls(permissions));
                 }
             }
 

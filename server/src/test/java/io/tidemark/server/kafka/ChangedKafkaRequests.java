@@ -119,7 +119,7 @@ public final class ChangedKafkaRequests implements AutoCloseable {
                 return Outcome.NOT_AWAITED;
             }
             AbstractResponse response = client.receive(header);
-            Set<Errors> errors = Answers.errors(response, header.apiVersion());
+            Set<Errors> errors = KafkaResponses.errors(response, header.apiVersion());
             assertThat(errors).doesNotContain(Errors.UNKNOWN_SERVER_ERROR);
             return errors.isEmpty() ? Outcome.ACCEPTED : Outcome.REFUSED;
         } catch (EOFException | SocketException | SSLException closed) {

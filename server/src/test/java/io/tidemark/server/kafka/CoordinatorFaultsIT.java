@@ -120,7 +120,7 @@ final class CoordinatorFaultsIT {
         faults.fail(call -> true);
 
         try (RawClient client = new RawClient(server.port())) {
-            assertThat(Answers.errors(client.call(RawClient.request(fetch, 7)), (short) 7))
+            assertThat(KafkaResponses.errors(client.call(RawClient.request(fetch, 7)), (short) 7))
                     .containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS);
             assertThat(client.call(RawClient.request(add, 3)).errorCounts()).containsOnlyKeys(Errors.NOT_COORDINATOR);
         }

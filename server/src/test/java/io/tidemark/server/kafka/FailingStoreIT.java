@@ -142,7 +142,7 @@ final class FailingStoreIT {
 
     private Set<Errors> errors(AbstractRequest request) throws IOException {
         try (RawClient client = new RawClient(server.port())) {
-            return Answers.errors(client.call(request), request.version());
+            return KafkaResponses.errors(client.call(request), request.version());
         }
     }
 

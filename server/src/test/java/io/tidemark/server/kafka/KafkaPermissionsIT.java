@@ -223,7 +223,7 @@ final class KafkaPermissionsIT {
     void waitingFetchGetsNoRecordThatIsAppendedAfterItsAclWasRemoved() throws IOException {
         String user = user("waiter", READ, TOPIC, orders);
         ProduceRequestData append = data.produce(List.of(orders), ProtectedResources.oneRecord());
-        long end = Answers.json(data.succeed(append), ApiKeys.PRODUCE.latestVersion())
+        long end = KafkaResponses.json(data.succeed(append), ApiKeys.PRODUCE.latestVersion())
                         .findValue("baseOffset")
                         .asLong()
                 + 1;
@@ -324,9 +324,9 @@ final class KafkaPermissionsIT {
                 new FetchRequestData().setTopics(List.of(data.fetchTopic(orders).setTopic("__consumer_offsets"))), 12);
 
         try (RawClient client = RawClient.loggedIn(server, user)) {
-            assertThat(Answers.errors(client.call(byName), 12)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+            assertThat(KafkaResponses.errors(client.call(byName), 12)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
         }
-        assertThat(Answers.errors(admin.call(byName), 12)).isEmpty();
+        assertThat(KafkaResponses.errors(admin.call(byName), 12)).isEmpty();
     }
 
     @Test
@@ -512,7 +512,7 @@ final class KafkaPermissionsIT {
 
     private static Set<Errors> errors(RawClient client, ApiMessage body) throws IOException {
         AbstractRequest request = RawClient.request(body);
-        return Answers.errors(client.call(request), request.version());
+        return KafkaResponses.errors(client.call(request), request.version());
     }
 
     private static long deadline() {

@@ -154,7 +154,7 @@ final class ProtectedResources {
     private void createQueues() throws IOException {
         succeed(startQueues(0));
         long end = System.nanoTime() + MAX_WAIT.toNanos();
-        while (Answers.json(succeed(allQueues()), 0).findValues("topicName").size() < 2) {
+        while (KafkaResponses.json(succeed(allQueues()), 0).findValues("topicName").size() < 2) {
             pause(end, "the queues");
         }
     }
@@ -223,7 +223,7 @@ final class ProtectedResources {
         long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {
             AbstractResponse response = admin.call(request);
-            Set<Errors> errors = Answers.errors(response, request.version());
+            Set<Errors> errors = KafkaResponses.errors(response, request.version());
             if (errors.isEmpty()) {
                 return response;
             }

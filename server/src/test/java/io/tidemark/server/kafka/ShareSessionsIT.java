@@ -564,7 +564,7 @@ final class ShareSessionsIT {
     }
 
     @Test
-    void rejectionWhoseCpuTimeIsUsedUpLeavesItsLettersToTheNextTaker() throws IOException {
+    void rejectionWhoseCpuTimeIsUsedUpLeavesItsDeadLettersToTheNextTaker() throws IOException {
         configure("errors.deadletterqueue.topic.name", "dlq.workers");
         RawShareConsumer consumer = holdingFive();
         store.beforeFirst(ShareSessionsIT::isShareUpdate, () -> CpuBudget.charge(CpuLimit.MAX.plusNanos(1)));

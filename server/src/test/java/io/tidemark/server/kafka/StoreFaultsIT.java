@@ -101,41 +101,41 @@ final class StoreFaultsIT {
     private static PermissionCases cases;
     private static Map<ItemKey, Item> resources;
 
-    private record Answer(String outline, int partitions, Set<Errors> errors) {
-        static final Answer CLOSED = new Answer("closed connection", 0, Set.of());
+    private record Response(String outline, int partitions, Set<Errors> errors) {
+        static final Response CLOSED = new Response("closed connection", 0, Set.of());
 
-        static Answer of(AbstractResponse response, int version) {
-            return new Answer(
-                    Answers.outline(response, version),
-                    Answers.json(response, version).findValues("partitionIndex").size(),
-                    Answers.errors(response, version));
+        static Response of(AbstractResponse response, int version) {
+            return new Response(
+                    KafkaResponses.outline(response, version),
+                    KafkaResponses.json(response, version).findValues("partitionIndex").size(),
+                    KafkaResponses.errors(response, version));
         }
     }
 
     /** A request, with its answer and the number of its store calls if nothing fails. */
-    private record Trial(Case sent, int version, Answer expected, int calls) {
+    private record Trial(Case sent, int version, Response expected, int calls) {
         AbstractRequest request() {
             return sent.request(version);
         }
 
-        boolean isRepeated(Answer answer) {
+        boolean isRepeated(Response response) {
             Set<Errors> retried = ClientRetries.after(request());
-            if (answer.equals(Answer.CLOSED)) {
+            if (response.equals(Response.CLOSED)) {
                 return retried.isEmpty();
             }
-            Set<Errors> errors = unexpectedErrors(answer);
+            Set<Errors> errors = unexpectedErrors(response);
             return (!errors.isEmpty() && retried.containsAll(errors)) || ClientRetries.awaitsCreation(sent, errors);
         }
 
-        boolean isRightWhenRepeated(Answer answer) {
-            return answer.equals(expected)
+        boolean isRightWhenRepeated(Response response) {
+            return response.equals(expected)
                     || (ALREADY_DONE.containsKey(sent.api())
-                            && !answer.equals(Answer.CLOSED)
-                            && unexpectedErrors(answer).isEmpty());
+                            && !response.equals(Response.CLOSED)
+                            && unexpectedErrors(response).isEmpty());
         }
 
-        private Set<Errors> unexpectedErrors(Answer answer) {
-            Set<Errors> errors = new HashSet<>(answer.errors());
+        private Set<Errors> unexpectedErrors(Response response) {
+            Set<Errors> errors = new HashSet<>(response.errors());
             errors.removeAll(expected.errors());
             errors.removeAll(ALREADY_DONE.getOrDefault(sent.api(), Set.of()));
             return errors;
@@ -228,10 +228,10 @@ final class StoreFaultsIT {
                 AbstractRequest request = sent.request(version.applyAsInt(sent));
                 server.expireCaches();
                 int before = server.faults.count();
-                Answer answer = server.callWhile(
+                Response response = server.callWhile(
                         sent, request, last -> last.errors().stream().anyMatch(WHILE_LOADING::contains));
-                assertThat(answer).as("%s", sent).isNotEqualTo(Answer.CLOSED);
-                trials.add(new Trial(sent, version.applyAsInt(sent), answer, server.faults.count() - before));
+                assertThat(response).as("%s", sent).isNotEqualTo(Response.CLOSED);
+                trials.add(new Trial(sent, version.applyAsInt(sent), response, server.faults.count() - before));
             }
         }
         return trials;
@@ -284,12 +284,12 @@ final class StoreFaultsIT {
             trial.sent().prepare(client);
             expireCaches();
             fault.injectAt(number, faults);
-            Answer first = call(trial.request());
+            Response first = call(trial.request());
             faults.heal();
             if (first.equals(trial.expected())) {
                 return Optional.empty();
             }
-            Answer last = callWhile(trial.sent(), trial.request(), trial::isRepeated);
+            Response last = callWhile(trial.sent(), trial.request(), trial::isRepeated);
             if (!trial.isRepeated(first)) {
                 return Optional.of(first + " instead of " + trial.expected());
             }
@@ -298,25 +298,25 @@ final class StoreFaultsIT {
                     : Optional.of("after " + first.errors() + ", " + last + " instead of " + trial.expected());
         }
 
-        Answer callWhile(Case sent, AbstractRequest request, Predicate<Answer> isRepeated) throws IOException {
+        Response callWhile(Case sent, AbstractRequest request, Predicate<Response> isRepeated) throws IOException {
             long end = System.nanoTime() + ConditionWaiter.PATIENCE.toNanos();
             while (true) {
                 sent.prepare(client);
-                Answer answer = call(request);
-                if (!isRepeated.test(answer)) {
-                    return answer;
+                Response response = call(request);
+                if (!isRepeated.test(response)) {
+                    return response;
                 }
-                ProtectedResources.pause(end, sent + " after " + answer);
+                ProtectedResources.pause(end, sent + " after " + response);
             }
         }
 
-        private Answer call(AbstractRequest request) throws IOException {
+        private Response call(AbstractRequest request) throws IOException {
             try {
-                return Answer.of(client.call(request), request.version());
+                return Response.of(client.call(request), request.version());
             } catch (EOFException | SocketException | SSLException closed) {
                 client.close();
                 client = connect();
-                return Answer.CLOSED;
+                return Response.CLOSED;
             }
         }
 

@@ -49,12 +49,12 @@ final class OverviewRoutesIT {
     }
 
     @Test
-    void rightsFollowTheAclsAlsoForATopicThatDoesNotExist() {
-        JsonNode rights = get(alice, "getRights", "rights?topic_name=future");
+    void permissionsFollowTheAclsAlsoForATopicThatDoesNotExist() {
+        JsonNode permissions = get(alice, "getRights", "rights?topic_name=future");
 
-        assertThat(rights.path("may_create_topics").asBoolean()).isTrue();
-        assertThat(rights.path("cluster_operations")).isEmpty();
-        assertThat(rights.path("topic_operations")).extracting(JsonNode::asText).containsExactly("CREATE");
+        assertThat(permissions.path("may_create_topics").asBoolean()).isTrue();
+        assertThat(permissions.path("cluster_operations")).isEmpty();
+        assertThat(permissions.path("topic_operations")).extracting(JsonNode::asText).containsExactly("CREATE");
         assertThat(get(admin, "getRights", "rights").path("cluster_operations"))
                 .extracting(JsonNode::asText)
                 .contains("ALTER", "DESCRIBE", "DELETE");

@@ -69,7 +69,7 @@ final class ClientQuotasTest {
         order.forEach(entity -> quotas.alter(set(entity, PRODUCER_RATE, order.indexOf(entity) + 1)));
 
         for (Map<String, String> entity : order) {
-            assertThat(writes(user, "app").roomBytes()).as("%s", entity).isEqualTo(10L * (order.indexOf(entity) + 1));
+            assertThat(writes(user, "app").freeBytes()).as("%s", entity).isEqualTo(10L * (order.indexOf(entity) + 1));
             quotas.alter(set(entity, PRODUCER_RATE, 0));
         }
         assertThat(quotas.writes().counter(user, "app")).isEmpty();
@@ -145,7 +145,7 @@ final class ClientQuotasTest {
         assertThat(writes("ann", "").waitMs()).isEqualTo(Integer.MAX_VALUE);
         quotas.alter(set(ANN, PRODUCER_RATE, 10_000_000));
         assertThat(writes("ann", "").waitMs()).isZero();
-        assertThat(writes("ann", "").roomBytes()).isEqualTo(70_000_000);
+        assertThat(writes("ann", "").freeBytes()).isEqualTo(70_000_000);
     }
 
     @Test

@@ -44,10 +44,10 @@ public final class ChangedBatches {
                 shape == 1 ? 0 : shape == 2 ? MANY : mutator.between(0, 2),
                 shape == 3 ? new byte[4 * MANY] : shape == 1 ? new byte[0] : value(mutator),
                 mutator.oneIn(4) ? mutator.number() : 0);
-        int place = mutator.between(0, 2);
+        int position = mutator.between(0, 2);
         byte[] batch = batch(
-                mutator.pick(List.of(CompressionType.values())), count, place == 1 ? mutator.bytes(records) : records);
-        return withChecksum(place == 2 ? mutator.bytes(batch) : batch);
+                mutator.pick(List.of(CompressionType.values())), count, position == 1 ? mutator.bytes(records) : records);
+        return withChecksum(position == 2 ? mutator.bytes(batch) : batch);
     }
 
     private static byte[] value(Mutator mutator) {

@@ -116,7 +116,7 @@ public final class Mutator {
         return oneIn(3) ? Long.toString(number()) : pick(TEXTS);
     }
 
-    /** Remembers the texts and field names of valid input, so that they turn up in other places. */
+    /** Remembers the texts and field names of valid input, so that they turn up in other positions. */
     public void learn(JsonNode valid) {
         if (valid.isTextual() && !seenTexts.contains(valid.asText())) {
             seenTexts.add(valid.asText());
@@ -128,30 +128,30 @@ public final class Mutator {
     /** Returns a copy in which one to three values are replaced, removed, repeated or added. */
     public JsonNode json(JsonNode valid) {
         ArrayNode holder = NODES.arrayNode().add(valid.<JsonNode>deepCopy());
-        List<Place> places = new ArrayList<>();
-        addPlaces(holder, places);
+        List<Position> positions = new ArrayList<>();
+        addPositions(holder, positions);
         for (int changes = between(1, 3); changes > 0; changes--) {
-            Place place = pick(places);
-            place.replace().accept(changed(place.value()));
+            Position position = pick(positions);
+            position.replace().accept(changed(position.value()));
         }
         return holder.get(0);
     }
 
-    private record Place(JsonNode value, Consumer<JsonNode> replace) {}
+    private record Position(JsonNode value, Consumer<JsonNode> replace) {}
 
-    private static void addPlaces(JsonNode parent, List<Place> places) {
+    private static void addPositions(JsonNode parent, List<Position> positions) {
         if (parent instanceof ObjectNode object) {
             for (String name :
                     object.propertyStream().map(field -> field.getKey()).toList()) {
-                places.add(new Place(object.get(name), value -> object.set(name, value)));
+                positions.add(new Position(object.get(name), value -> object.set(name, value)));
             }
         } else if (parent instanceof ArrayNode array) {
             for (int i = 0; i < array.size(); i++) {
                 int index = i;
-                places.add(new Place(array.get(i), value -> array.set(index, value)));
+                positions.add(new Position(array.get(i), value -> array.set(index, value)));
             }
         }
-        parent.forEach(child -> addPlaces(child, places));
+        parent.forEach(child -> addPositions(child, positions));
     }
 
     private JsonNode changed(JsonNode value) {

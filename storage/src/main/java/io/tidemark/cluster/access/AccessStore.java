@@ -94,7 +94,7 @@ public final class AccessStore {
         AccessValidation.checkUser(name, credential);
         UserItem user = new UserItem(name, credential);
         if (items.get(UserItem.key(name)).isEmpty()) {
-            checkRoom(size(user));
+            checkCapacity(size(user));
         }
         items.put(UserItem.key(name), user.encode(), List.of());
         announce();
@@ -115,7 +115,7 @@ public final class AccessStore {
     public void addUserIfAbsent(String name, ScramCredential credential) {
         AccessValidation.checkUser(name, credential);
         UserItem user = new UserItem(name, credential);
-        checkRoom(size(user));
+        checkCapacity(size(user));
         if (items.put(UserItem.key(name), user.encode(), List.of(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.Applied) {
             announce();
@@ -148,7 +148,7 @@ public final class AccessStore {
 
     public void addAcls(Collection<AclBinding> acls) {
         acls.forEach(AccessValidation::checkAcl);
-        checkRoom(acls.stream().mapToLong(acl -> size(new AclItem(acl))).sum());
+        checkCapacity(acls.stream().mapToLong(acl -> size(new AclItem(acl))).sum());
         Consumer<AclItem> put = acl -> items.put(acl.key(), acl.encode(), List.of());
         change(acls, AclPermissionType.DENY, put);
         change(acls, AclPermissionType.ALLOW, put);
@@ -181,7 +181,7 @@ public final class AccessStore {
         }
     }
 
-    private void checkRoom(long added) {
+    private void checkCapacity(long added) {
         Contents stored = read(0);
         long users = stored.users().entrySet().stream()
                 .mapToLong(user -> size(new UserItem(user.getKey(), user.getValue())))

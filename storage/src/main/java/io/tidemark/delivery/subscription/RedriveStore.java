@@ -32,17 +32,17 @@ public final class RedriveStore {
     }
 
     /** Returns the redrive that a subscription needs for this topic of dead letters. Stores nothing. */
-    public static Subscription redrive(Subscription owner, TopicName letters, TopicId lettersId, long incarnationId) {
+    public static Subscription redrive(Subscription owner, TopicName deadLetters, TopicId deadLettersId, long incarnationId) {
         Settings own = owner.settings();
         Settings settings =
                 new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries(), own.decodes());
-        return new Subscription(letters, lettersId, NAME, settings, Optional.of(letters), false, incarnationId);
+        return new Subscription(deadLetters, deadLettersId, NAME, settings, Optional.of(deadLetters), false, incarnationId);
     }
 
     /** Returns the redrive of a subscription, also if the subscription has turned its dead letters off since. */
     Optional<Subscription> of(TopicName topic, SubscriptionName owner) {
         return liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value()))
-                .flatMap(letters -> find(letters, NAME));
+                .flatMap(deadLetters -> find(deadLetters, NAME));
     }
 
     /** Returns the topic whose records a subscription sends. For a redrive, that is the topic of its owner. */
@@ -68,15 +68,15 @@ public final class RedriveStore {
      */
     void deleteOf(TopicName topic, SubscriptionName owner) {
         liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value()))
-                .filter(letters -> items.get(Subscription.key(letters, NAME)).isPresent())
+                .filter(deadLetters -> items.get(Subscription.key(deadLetters, NAME)).isPresent())
                 .ifPresent(this::delete);
     }
 
     /** Deletes the redrive that reads this topic. */
-    void delete(TopicId letters) {
+    void delete(TopicId deadLetters) {
         items.delete(
-                SubscriptionCursor.key(new SubscriptionAndPartition(new PartitionId(letters, 0), NAME)), List.of());
-        items.delete(Subscription.key(letters, NAME), List.of());
+                SubscriptionCursor.key(new SubscriptionAndPartition(new PartitionId(deadLetters, 0), NAME)), List.of());
+        items.delete(Subscription.key(deadLetters, NAME), List.of());
     }
 
     private Optional<Subscription> find(TopicId topic, SubscriptionName name) {

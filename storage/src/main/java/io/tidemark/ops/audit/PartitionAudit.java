@@ -3,7 +3,7 @@ package io.tidemark.ops.audit;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
@@ -46,7 +46,7 @@ record PartitionAudit(
         checkPagesAhead();
         checkCompactionCursor();
         if (partition.offsets().erased() > 0) {
-            findings.decode(where(ErasureOrders.key(partition.id())), () -> ErasureOrders.read(items, partition.id()));
+            findings.decode(where(ErasureRequests.key(partition.id())), () -> ErasureRequests.read(items, partition.id()));
         }
         new QueueAudit(items, partition, findings).check();
     }
@@ -135,7 +135,7 @@ record PartitionAudit(
             if (page.isPresent()) {
                 next = checkNext(next, page.get().baseOffset(), page.get().lastOffset(), "page");
                 page.get().referencesWithOffsets().forEach(batches::check);
-                index.checkPlaces(page.get());
+                index.checkLocations(page.get());
             }
         }
         checkEnd(next, end, "pages");

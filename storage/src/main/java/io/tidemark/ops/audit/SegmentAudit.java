@@ -61,7 +61,7 @@ record SegmentAudit(
         }
         // Damaged batches say nothing about the entries that name them.
         if (isIntact) {
-            spans.forEach(audit -> audit.fault().ifPresent(fault -> index.reportPlaces(audit.entry(), fault)));
+            spans.forEach(audit -> audit.fault().ifPresent(fault -> index.reportLocations(audit.entry(), fault)));
         }
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.ops.audit;
 
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.Places;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.StoredBatch;
@@ -21,22 +21,22 @@ final class SpanAudit {
     private long spanMaxMs;
     private Optional<String> fault = Optional.empty();
 
-    SpanAudit(TimeIndexEntry entry, Places.InSegment places, LogSegment segment) {
+    SpanAudit(TimeIndexEntry entry, BatchLocations.InSegment locations, LogSegment segment) {
         this.entry = entry;
-        this.spans = places.spans();
+        this.spans = locations.spans();
         require(
-                places.beginOffset() == segment.beginOffset() && places.firstOffset() == segment.firstOffset(),
+                locations.beginOffset() == segment.beginOffset() && locations.firstOffset() == segment.firstOffset(),
                 "refers to a different segment");
         require(
-                spans.get(0).baseOffset() == entry.offset() && places.last().maxTimestampMs() == entry.timestampMs(),
+                spans.get(0).baseOffset() == entry.offset() && locations.last().maxTimestampMs() == entry.timestampMs(),
                 "does not begin and end with its spans");
         require(
-                places.last().lastOffset() <= segment.lastOffset()
-                        && places.last().end() <= segment.sizeBytes(),
+                locations.last().lastOffset() <= segment.lastOffset()
+                        && locations.last().end() <= segment.sizeBytes(),
                 "has a span after the end of its segment");
-        require(places.compression() == segment.compression(), "differs from its segment in compression");
+        require(locations.compression() == segment.compression(), "differs from its segment in compression");
         require(
-                places.last().frames().map(Frames::storedEnd).orElse(0) <= segment.storedBytes(),
+                locations.last().frames().map(Frames::storedEnd).orElse(0) <= segment.storedBytes(),
                 "has a frame after the end of its object");
         segment.blocks().forEach(this::checkBlockBegin);
     }

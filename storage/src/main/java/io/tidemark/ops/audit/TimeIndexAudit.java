@@ -4,7 +4,7 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.Places;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Finds wrong entries in the time index of a partition. Not thread-safe.
  *
  * <p>An entry lets a time lookup skip data. For example, it says: "offsets 10 to 19 have no timestamp above 500". This
- * entry is wrong if a batch at these offsets has the timestamp 501. Its {@link Places} are wrong if the log has
+ * entry is wrong if a batch at these offsets has the timestamp 501. Its {@link BatchLocations} are wrong if the log has
  * other batches there.
  */
 final class TimeIndexAudit {
@@ -33,7 +33,7 @@ final class TimeIndexAudit {
 
     private static final int ITEMS_PER_QUERY = 500;
 
-    /** The entries without their places, which would need too much memory. */
+    /** The entries without their batch locations, which would need too much memory. */
     private final List<TimeIndexEntry> byOffset;
     /**
      * Element {@code i} is the lowest {@code previousMaxMs} of the entries in {@link #byOffset} from index {@code i}
@@ -80,7 +80,7 @@ final class TimeIndexAudit {
                 ItemQueryResult.ItemWithKey entry = found.next();
                 String where = partition.name() + " " + entry.key().sortKey();
                 findings.decode(where, () -> TimeIndexEntry.decode(entry.key(), entry.item()))
-                        .map(TimeIndexEntry::withoutPlaces)
+                        .map(TimeIndexEntry::withoutLocations)
                         .ifPresent(entries::add);
             }
         }
@@ -110,37 +110,37 @@ final class TimeIndexAudit {
     }
 
     /** Checks that the entries which point into a page have the same references as the page. */
-    void checkPlaces(BatchReferencePage page) {
+    void checkLocations(BatchReferencePage page) {
         for (TimeIndexEntry entry : readEntriesIn(page.baseOffset(), page.lastOffset())) {
-            if (entry.places().orElse(null) instanceof Places.InPage places) {
+            if (entry.locations().orElse(null) instanceof BatchLocations.InPage locations) {
                 // The entry may come from a seal that has lost against one with fewer references.
-                List<BatchReferenceWithOffset> named = places.withOffsets(entry.offset()).stream()
+                List<BatchReferenceWithOffset> named = locations.withOffsets(entry.offset()).stream()
                         .filter(batch -> batch.baseOffset() <= page.lastOffset())
                         .toList();
                 if (!page.referencesWithOffsets().containsAll(named)) {
-                    reportPlaces(entry, "has different references than its page");
+                    reportLocations(entry, "has different references than its page");
                 }
             }
         }
     }
 
-    /** Returns an audit for each entry whose places a lookup in this segment would use. */
+    /** Returns an audit for each entry whose batch locations a lookup in this segment would use. */
     List<SpanAudit> spansOf(LogSegment segment) {
         return readEntriesIn(segment.beginOffset(), segment.lastOffset()).stream()
-                .filter(entry -> entry.hasPlacesIn(segment))
+                .filter(entry -> entry.hasLocationsIn(segment))
                 .map(entry ->
-                        new SpanAudit(entry, (Places.InSegment) entry.places().orElseThrow(), segment))
+                        new SpanAudit(entry, (BatchLocations.InSegment) entry.locations().orElseThrow(), segment))
                 .toList();
     }
 
-    void reportPlaces(TimeIndexEntry entry, String fault) {
+    void reportLocations(TimeIndexEntry entry, String fault) {
         findings.add(
                 AuditRule.INDEX_IS_CORRECT,
                 partition.name() + " " + keyOf(entry).sortKey(),
                 "the entry for offset " + entry.offset() + " " + fault);
     }
 
-    /** Reads the entries that point to these offsets again, with their places. */
+    /** Reads the entries that point to these offsets again, with their batch locations. */
     private List<TimeIndexEntry> readEntriesIn(long firstOffset, long lastOffset) {
         List<TimeIndexEntry> entries = new ArrayList<>();
         int end = firstAbove(lastOffset);

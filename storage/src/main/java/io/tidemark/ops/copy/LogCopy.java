@@ -136,9 +136,10 @@ public final class LogCopy {
      * Copies the log, or what an earlier run has left of it. The message of an exception says what to do.
      *
      * @param isDeep whether the audit reads every byte
-     * @param consent learns before the first write until when the source has erased bytes, and throws to refuse them
+     * @param confirmErasedBytes learns before the first write until when the source has erased bytes, and throws to
+     *     refuse them
      */
-    public Summary run(boolean isDeep, Consumer<Instant> consent) {
+    public Summary run(boolean isDeep, Consumer<Instant> confirmErasedBytes) {
         if (source.retry(() -> UnfinishedCopy.isIn(source.store()))) {
             throw new CopyException("The source is itself an unfinished copy. Finish that copy first.");
         }
@@ -164,7 +165,7 @@ public final class LogCopy {
             // The earlier run may only be suspended.
             mark.set(mark.get().orElseThrow().fingerprint(), phase);
         } else {
-            used.erasedBytesUntil().ifPresent(consent);
+            used.erasedBytesUntil().ifPresent(confirmErasedBytes);
             // Reading the source has taken time.
             requireUsable();
             if (phase == Phase.CLEAR || !isSameSource) {

@@ -1,6 +1,6 @@
 package io.tidemark.ops.copy;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
@@ -93,7 +93,7 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
         // The purge entry of a live topic is left from a crash. A copy uses that key itself.
         Set<ItemKey> ownPurges =
                 topics.keySet().stream().map(PendingTopicPurge::key).collect(Collectors.toSet());
-        new Lanes(environment.executor(), lanes)
+        new ParallelLoop(environment.executor(), lanes)
                 .forEach(
                         ranges,
                         range -> forEachPage(
@@ -122,7 +122,7 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
             // After a restart, a read is cheaper than a refused write.
             Map<ItemKey, Item> present =
                     getAll(part.stream().map(ItemWithKey::key).toList());
-            new Lanes(environment.executor(), WRITES_AT_ONCE).forEach(part, entry -> {
+            new ParallelLoop(environment.executor(), WRITES_AT_ONCE).forEach(part, entry -> {
                 if (entry.item().equals(present.get(entry.key()))) {
                     return;
                 }
@@ -151,7 +151,7 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
 
     /** Deletes the items that still have this content. So a late request spares the item that takes the key next. */
     void delete(List<ItemWithKey> entries) {
-        new Lanes(environment.executor(), WRITES_AT_ONCE).forEach(entries, entry -> {
+        new ParallelLoop(environment.executor(), WRITES_AT_ONCE).forEach(entries, entry -> {
             List<ItemCondition> unchanged = new ArrayList<>();
             entry.item()
                     .attributes()

@@ -1,7 +1,7 @@
 package io.tidemark.ops.copy;
 
 import io.tidemark.common.Bytes;
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -71,7 +71,7 @@ final class ObjectCopier {
                 "objects", inBucket.stream().mapToLong(StoredObject::sizeBytes).sum());
         inBucket.stream()
                 .collect(Collectors.partitioningBy(object -> object.sizeBytes() <= SHORT_BYTES))
-                .forEach((isShort, group) -> lanes(isShort ? LANES_FOR_SHORT : LANES_FOR_LONG)
+                .forEach((isShort, group) -> loop(isShort ? LANES_FOR_SHORT : LANES_FOR_LONG)
                         .forEach(group, object -> {
                             if (source.retry(() -> transfer(object))) {
                                 count(object.sizeBytes());
@@ -81,7 +81,7 @@ final class ObjectCopier {
                             copied.accept(object.sizeBytes());
                         }));
         LongConsumer copiedSmall = listener.begin("small batches", inTable.size());
-        lanes(LogItems.RANGES_AT_ONCE).forEach(LogItems.inRequests(inTable), keys -> {
+        loop(LogItems.RANGES_AT_ONCE).forEach(LogItems.inRequests(inTable), keys -> {
             copySmall(used, keys);
             copiedSmall.accept(keys.size());
         });
@@ -148,8 +148,8 @@ final class ObjectCopier {
         }
     }
 
-    private Lanes lanes(int count) {
-        return new Lanes(source.environment().executor(), count);
+    private ParallelLoop loop(int count) {
+        return new ParallelLoop(source.environment().executor(), count);
     }
 
     /** Finds objects by ascending keys, with one request for up to 1,000. */

@@ -3,7 +3,7 @@ package io.tidemark.ops.copy;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
@@ -32,7 +32,7 @@ final class UsedObjects {
     private final NavigableMap<String, Boolean> keys = new TreeMap<>();
     private long oldestSharedMs = Long.MAX_VALUE;
     private long lastPassMs;
-    private long lastOrderMs;
+    private long lastErasureRequestMs;
 
     UsedObjects(LogItems source, String after, int maxKeys) {
         this.source = source;
@@ -55,8 +55,8 @@ final class UsedObjects {
      */
     synchronized Optional<Instant> erasedBytesUntil() {
         Instant end =
-                Instant.ofEpochSecond(Math.max(lastOrderMs, lastPassMs) / 1_000).plus(2, ChronoUnit.DAYS);
-        return lastOrderMs > 0 || oldestSharedMs <= lastPassMs ? Optional.of(end) : Optional.empty();
+                Instant.ofEpochSecond(Math.max(lastErasureRequestMs, lastPassMs) / 1_000).plus(2, ChronoUnit.DAYS);
+        return lastErasureRequestMs > 0 || oldestSharedMs <= lastPassMs ? Optional.of(end) : Optional.empty();
     }
 
     void addAll(Optional<PartitionId> owner, List<ItemWithKey> page) {
@@ -83,7 +83,7 @@ final class UsedObjects {
                 SwapItem.decode(partition, item)
                         .swap()
                         .ifPresent(swap -> add(swap.result().objectKey(partition), false));
-            case 'E' -> add(ErasureOrders.decode(partition, item));
+            case 'E' -> add(ErasureRequests.decode(partition, item));
             case 'K' ->
                 KeyFileList.decode(Optional.of(item))
                         .files()
@@ -92,10 +92,10 @@ final class UsedObjects {
         }
     }
 
-    private synchronized void add(ErasureOrders erasures) {
+    private synchronized void add(ErasureRequests erasures) {
         lastPassMs = Math.max(lastPassMs, erasures.progressMs());
-        erasures.where(order -> order.state() != ErasureOrders.State.FAILED)
-                .forEach(order -> lastOrderMs = Math.max(lastOrderMs, order.orderedMs()));
+        erasures.where(request -> request.state() != ErasureRequests.State.FAILED)
+                .forEach(request -> lastErasureRequestMs = Math.max(lastErasureRequestMs, request.requestedMs()));
     }
 
     private synchronized void add(List<BatchReferenceWithOffset> references, long neededFrom) {

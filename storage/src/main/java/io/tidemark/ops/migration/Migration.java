@@ -71,9 +71,9 @@ public final class Migration {
      * How far a run has come.
      *
      * @param items the number of items that were converted so far
-     * @param place what is being converted, such as "topic orders"
+     * @param subject what is being converted, such as "topic orders"
      */
-    public record Progress(long items, String place) {}
+    public record Progress(long items, String subject) {}
 
     /**
      * What a run has done, or would do.
@@ -180,28 +180,28 @@ public final class Migration {
             forEachPage(
                     range,
                     page -> page.forEach(entry -> {
-                        String place = "topic "
+                        String subject = "topic "
                                 + text(entry.item(), "name").orElse(entry.key().sortKey());
                         String id = text(entry.item(), "id")
                                 .orElse(entry.key()
                                         .sortKey()
                                         .substring(entry.key().sortKey().indexOf('#') + 1));
                         if (entry.item().attribute("partitions").orElse(null) instanceof ItemValue.Number count) {
-                            convertPartitions(TopicId.parse(id), Math.toIntExact(count.value()), place);
+                            convertPartitions(TopicId.parse(id), Math.toIntExact(count.value()), subject);
                         }
-                        convert(List.of(entry), place);
+                        convert(List.of(entry), subject);
                     }));
         }
 
-        private void convertPartitions(TopicId topic, int count, String place) {
+        private void convertPartitions(TopicId topic, int count, String subject) {
             for (int i = donePartitions.getOrDefault(topic, 0); i < count; i++) {
-                convertRange(PartitionItemKeys.everything(new PartitionId(topic, i), ITEMS_PER_QUERY), place);
+                convertRange(PartitionItemKeys.everything(new PartitionId(topic, i), ITEMS_PER_QUERY), subject);
             }
             donePartitions.merge(topic, count, Math::max);
         }
 
-        private void convertRange(ItemRangeQuery range, String place) {
-            forEachPage(range, page -> convert(page, place));
+        private void convertRange(ItemRangeQuery range, String subject) {
+            forEachPage(range, page -> convert(page, subject));
         }
 
         /** Passes on the items of the range that have layout 1. */
@@ -217,7 +217,7 @@ public final class Migration {
             }
         }
 
-        private void convert(List<ItemWithKey> old, String place) {
+        private void convert(List<ItemWithKey> old, String subject) {
             if (old.isEmpty()) {
                 return;
             }
@@ -225,7 +225,7 @@ public final class Migration {
             List<Optional<String>> failures =
                     ParallelTaskRunner.map(environment.executor(), PARALLEL_WRITES, old, this::convert);
             failures.forEach(failure -> failure.ifPresentOrElse(damaged::add, () -> converted++));
-            progress.accept(new Progress(converted, place));
+            progress.accept(new Progress(converted, subject));
             if (mode == Mode.PACED) {
                 pace(old, begin);
             }

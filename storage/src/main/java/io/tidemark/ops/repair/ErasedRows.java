@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 record ErasedRows(StoredTable table, List<PartitionId> partitions, Map<PartitionId, PartitionHead> heads) {
     static void requestRemovals(ItemStore restored, List<ErasureRecord> erasures) {
-        List<Topic> topics = LogSwitch.publicTopics(restored);
+        List<Topic> topics = Cutover.publicTopics(restored);
         for (StoredTable table : ErasurePlan.tablesOf(restored)) {
             List<PartitionId> partitions = topics.stream()
                     .filter(table::belongsTo)

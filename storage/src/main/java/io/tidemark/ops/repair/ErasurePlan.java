@@ -60,7 +60,7 @@ public record ErasurePlan(
     private static SortedMap<TopicName, Integer> countKeys(ItemStore restored, List<ErasureRecord> missing) {
         Set<TopicName> names = new HashSet<>();
         tablesOf(restored).forEach(table -> names.add(table.topic()));
-        LogSwitch.publicTopics(restored).forEach(topic -> names.add(topic.name()));
+        Cutover.publicTopics(restored).forEach(topic -> names.add(topic.name()));
         Map<TopicName, Set<Bytes>> keys = missing.stream()
                 .filter(record -> names.contains(record.topic()))
                 .collect(Collectors.groupingBy(
@@ -71,12 +71,12 @@ public record ErasurePlan(
     }
 
     private static List<ErasureRecord> recordsOf(ItemStore log) {
-        return LogSwitch.readSound(log, ErasureRecord.all(), ErasureRecord::decode);
+        return Cutover.readSound(log, ErasureRecord.all(), ErasureRecord::decode);
     }
 
     /** Returns the Iceberg tables of a log that keep their rows. */
     static List<StoredTable> tablesOf(ItemStore log) {
-        return LogSwitch.readSound(log, TableItem.range(LogSwitch.ITEMS_PER_QUERY), TableItem::decode).stream()
+        return Cutover.readSound(log, TableItem.range(Cutover.ITEMS_PER_QUERY), TableItem::decode).stream()
                 .filter(table -> !table.dropping())
                 .toList();
     }

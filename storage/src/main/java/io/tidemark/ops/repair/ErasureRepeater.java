@@ -2,13 +2,13 @@ package io.tidemark.ops.repair;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.common.ResultOrError;
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.ErasureLink;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
@@ -91,7 +91,7 @@ final class ErasureRepeater {
 
     /** Finds the erased records. Only reads. Call it when all records are in segments, but before the gaps are left. */
     List<Search> search(ErasurePlan plan) {
-        List<Topic> topics = LogSwitch.publicTopics(items);
+        List<Topic> topics = Cutover.publicTopics(items);
         Map<String, TopicErasures> byTopic = TopicErasures.byName(plan.missing(), topics);
         List<Search> searches = new ArrayList<>();
         for (Topic topic : topics) {
@@ -107,7 +107,7 @@ final class ErasureRepeater {
                             head.offsets().merged(),
                             erased)));
         }
-        new Lanes(environment.executor(), PARTITIONS_AT_ONCE).forEach(searches, this::resultOf);
+        new ParallelLoop(environment.executor(), PARTITIONS_AT_ONCE).forEach(searches, this::resultOf);
         return searches;
     }
 
@@ -120,8 +120,8 @@ final class ErasureRepeater {
 
     private Matches read(Search search) {
         PartitionId partition = search.partition();
-        Set<Long> tombstones = ErasureOrders.read(items, partition).orders().stream()
-                .map(ErasureOrders.Order::offset)
+        Set<Long> tombstones = ErasureRequests.read(items, partition).requests().stream()
+                .map(ErasureRequests.ErasureRequest::offset)
                 .collect(Collectors.toSet());
         Matches matches = new Matches(new TreeMap<>(), new HashSet<>(), tombstones);
         LogIterator.ofSegments(items, partition, search.start(), search.end()).forEachRemaining(segment -> {
@@ -168,7 +168,7 @@ final class ErasureRepeater {
 
     /** Call this when the partitions have their gaps, because the tombstones need unused offsets. */
     void repeat(ErasurePlan plan, List<Search> searches, ReplacedLog replaced) {
-        new Lanes(environment.executor(), PARTITIONS_AT_ONCE).forEach(searches, search -> {
+        new ParallelLoop(environment.executor(), PARTITIONS_AT_ONCE).forEach(searches, search -> {
             Matches matches = resultOf(search);
             if (!matches.lastOffsets().isEmpty()) {
                 erase(search, matches);
@@ -178,7 +178,7 @@ final class ErasureRepeater {
         List<ErasureLink> links = replaced.related()
                 .map(log -> new UnrecordedErasures(items, log).linksToCarry(items.now(environment.clock())))
                 .orElse(List.of());
-        Lanes writers = new Lanes(environment.executor(), LogSwitch.AT_ONCE);
+        ParallelLoop writers = new ParallelLoop(environment.executor(), Cutover.AT_ONCE);
         writers.forEach(plan.missing(), record -> record.store(items));
         writers.forEach(links, link -> link.store(items));
     }
@@ -222,7 +222,7 @@ final class ErasureRepeater {
         requireUnchanged(swapper.prepare(), partition);
         swapper.allowGaps();
         // The batch locations in the time index name the old objects. Maintenance then adds the new ones.
-        items.delete(PlacesCursor.key(partition), List.of());
+        items.delete(BatchLocationsCursor.key(partition), List.of());
         for (long offset : matches.lastOffsets().values()) {
             LogSegment old = SegmentFinder.containing(items, partition, offset).orElseThrow();
             swapper.filter(old, batch -> withoutErased(search, matches, batch))

@@ -6,7 +6,7 @@ import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.LeaderToken;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.ops.repair.CommittedOffsets.OffsetKey;
-import io.tidemark.ops.repair.LogSwitch.CarriedOffsets;
+import io.tidemark.ops.repair.Cutover.CarriedOffsets;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
@@ -68,8 +68,8 @@ record GroupOffsetCarrier(LogRepair.Stores restored, TopicAdmin topics, Internal
 
     private Map<String, Topic> topicsSharedWith(LogRepair.Stores replaced) {
         Set<TopicId> old =
-                LogSwitch.publicTopics(replaced.items()).stream().map(Topic::id).collect(Collectors.toSet());
-        return LogSwitch.publicTopics(restored.items()).stream()
+                Cutover.publicTopics(replaced.items()).stream().map(Topic::id).collect(Collectors.toSet());
+        return Cutover.publicTopics(restored.items()).stream()
                 .filter(topic -> old.contains(topic.id()))
                 .collect(Collectors.toMap(topic -> topic.name().value(), topic -> topic));
     }

@@ -1,7 +1,7 @@
 package io.tidemark.ops.repair;
 
-import io.tidemark.layout.ErasureOrders;
-import io.tidemark.layout.ErasureOrders.State;
+import io.tidemark.layout.ErasureRequests;
+import io.tidemark.layout.ErasureRequests.State;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.RecordSummary;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 final class OldLog {
     private final String name;
     private final long restoredEnd;
-    private final Supplier<ErasureOrders> orders;
+    private final Supplier<ErasureRequests> requests;
 
     /** Empty without an old table, or if that has deleted the topic. */
     private final Optional<LogWalk> walk;
@@ -32,7 +32,7 @@ final class OldLog {
     OldLog(Optional<LogRepair.Stores> old, Topic topic, PartitionId partition, long restoredEnd) {
         this.name = topic.name() + "-" + partition.partition();
         this.restoredEnd = restoredEnd;
-        this.orders = () -> ErasureOrders.read(old.orElseThrow().items(), partition);
+        this.requests = () -> ErasureRequests.read(old.orElseThrow().items(), partition);
         this.walk = old.flatMap(stores -> new PartitionHeadStore(stores.items())
                 .read(partition)
                 .map(head -> new LogWalk(stores, partition, head)));
@@ -51,11 +51,11 @@ final class OldLog {
                 .orElseGet(() -> Remains.of(range, List.of()));
     }
 
-    /** Returns whether the order with this tombstone has had its pass in the old table. */
+    /** Returns whether the erasure request with this tombstone has had its pass in the old table. */
     boolean hasErased(long tombstone) {
         return walk.isPresent()
-                && orders.get()
-                        .where(order -> order.offset() == tombstone && order.state() != State.ERASED)
+                && requests.get()
+                        .where(request -> request.offset() == tombstone && request.state() != State.ERASED)
                         .isEmpty();
     }
 

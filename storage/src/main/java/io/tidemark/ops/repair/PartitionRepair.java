@@ -2,13 +2,13 @@ package io.tidemark.ops.repair;
 
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore;
 import io.tidemark.maintenance.MergeCommit;
@@ -103,9 +103,9 @@ final class PartitionRepair {
     /** This comes first, because a survey of the mended partition no longer sees that the tombstone is lost. */
     private void finishErasure(long tombstone) {
         long nowMs = stores.environment().clock().millis();
-        UnaryOperator<ErasureOrders> finish = orders -> orders.changing(
-                orders.where(order -> order.offset() == tombstone), order -> order.cleanBelow(tombstone + 1, nowMs));
-        require(ErasureOrders.update(stores.items(), partition, stores.environment(), finish)
+        UnaryOperator<ErasureRequests> finish = requests -> requests.changing(
+                requests.where(request -> request.offset() == tombstone), request -> request.cleanBelow(tombstone + 1, nowMs));
+        require(ErasureRequests.update(stores.items(), partition, stores.environment(), finish)
                 .isPresent());
     }
 
@@ -202,10 +202,13 @@ final class PartitionRepair {
         require(new MergeCommit(items, partition).commit(segment, head).isPresent());
     }
 
-    /** The new segments have no places in the time index, and the key index has noted that it could not read the old ones. */
+    /**
+     * The new segments have no batch locations in the time index, and the key index has noted that it could not read
+     * the old ones.
+     */
     private void leaveIndexesToMaintenance() {
         ItemStore items = stores.items();
-        items.delete(PlacesCursor.key(partition), List.of());
+        items.delete(BatchLocationsCursor.key(partition), List.of());
         require(ConflictRetry.succeeds(stores.environment(), MAX_CONFLICTS, this::removeGapsOfKeyIndex));
         PartitionMaintenanceTask due = PartitionMaintenanceTask.exactly(
                 plan.topic().name(), partition, stores.environment().clock().instant());

@@ -1,6 +1,6 @@
 package io.tidemark.ops.repair;
 
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
@@ -108,12 +108,12 @@ final class PartitionSurvey {
                 .anyMatch(segment -> segment.lastOffset() >= offsets.low() && !walk.isSound(segment, 0));
     }
 
-    /** An order at offset 0 has nothing to remove. */
+    /** An erasure request at offset 0 has nothing to remove. */
     private List<Long> lostTombstones() {
-        ErasureOrders orders =
-                offsets.erased() == 0 ? ErasureOrders.NONE : ErasureOrders.read(stores.items(), partition);
-        return orders.where(ErasureOrders.Order::needsPass).stream()
-                .map(ErasureOrders.Order::offset)
+        ErasureRequests requests =
+                offsets.erased() == 0 ? ErasureRequests.NONE : ErasureRequests.read(stores.items(), partition);
+        return requests.where(ErasureRequests.ErasureRequest::needsPass).stream()
+                .map(ErasureRequests.ErasureRequest::offset)
                 .filter(offset -> offset > 0
                         && losses.stream()
                                 .anyMatch(loss -> loss.firstOffset() <= offset && offset <= loss.lastOffset()))

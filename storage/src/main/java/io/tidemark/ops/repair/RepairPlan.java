@@ -13,7 +13,7 @@ import java.util.NavigableMap;
  * @param recoveredRecords how many records come from the old table
  * @param lostRecords how many records are given up. Where an item does not know its records, each offset counts.
  * @param lostObjects the keys of the first objects with lost records
- * @param failedErasures the offsets of lost tombstones whose orders have not had their pass
+ * @param failedErasures the offsets of lost tombstones whose erasure requests have not had their pass
  */
 public record RepairPlan(
         Topic topic,

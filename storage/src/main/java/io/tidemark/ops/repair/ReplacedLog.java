@@ -57,21 +57,21 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
         Set<TopicId> linked = UnrecordedErasures.linksOf(other).stream()
                 .map(link -> link.partition().topic())
                 .collect(Collectors.toSet());
-        return LogSwitch.topicsOf(one).stream()
+        return Cutover.topicsOf(one).stream()
                         .anyMatch(topic -> linked.contains(topic.id())
                                 || other.get(PartitionHead.key(topic.partition(0)))
                                         .isPresent())
                 || ItemIterator.stream(
                                 one,
-                                UserItem.range(LogSwitch.ITEMS_PER_QUERY),
+                                UserItem.range(Cutover.ITEMS_PER_QUERY),
                                 (key, user) -> other.get(key).equals(Optional.of(user)))
                         .anyMatch(isSame -> isSame);
     }
 
     private static boolean isBehind(ItemStore log, ItemStore backup) {
         Instant lastInService = lastInService(log);
-        Set<TopicId> live = LogSwitch.publicTopics(log).stream().map(Topic::id).collect(Collectors.toSet());
-        for (Topic topic : LogSwitch.publicTopics(backup)) {
+        Set<TopicId> live = Cutover.publicTopics(log).stream().map(Topic::id).collect(Collectors.toSet());
+        for (Topic topic : Cutover.publicTopics(backup)) {
             Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(log).readAll(topic.partitions());
             boolean hasNeverSeenTopic = heads.isEmpty()
                     && topic.createdAt().isAfter(lastInService)
@@ -102,7 +102,7 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
      */
     static Instant lastInService(ItemStore log) {
         long timeMs = lastMaintenanceMs(log);
-        for (Topic topic : LogSwitch.topicsOf(log)) {
+        for (Topic topic : Cutover.topicsOf(log)) {
             timeMs = Math.max(timeMs, topic.createdAt().toEpochMilli());
             for (PartitionHead head : new PartitionHeadStore(log)
                     .readAll(List.of(topic.partition(0)))
@@ -141,7 +141,7 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
 
     private static long countDropped(ItemStore log, ItemStore restored) {
         long count = 0;
-        for (Topic topic : LogSwitch.publicTopics(log)) {
+        for (Topic topic : Cutover.publicTopics(log)) {
             Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(restored).readAll(topic.partitions());
             for (var had :
                     new PartitionHeadStore(log).readAll(topic.partitions()).entrySet()) {
@@ -162,8 +162,8 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
     /** Returns the names of the topics that only this log has. */
     List<String> droppedTopics(ItemStore restored) {
         List<TopicId> kept =
-                LogSwitch.publicTopics(restored).stream().map(Topic::id).toList();
-        return items.map(LogSwitch::publicTopics).orElse(List.of()).stream()
+                Cutover.publicTopics(restored).stream().map(Topic::id).toList();
+        return items.map(Cutover::publicTopics).orElse(List.of()).stream()
                 .filter(topic -> !kept.contains(topic.id()))
                 .map(topic -> topic.name().value())
                 .toList();

@@ -1,6 +1,6 @@
 package io.tidemark.ops.repair;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.ItemFormatVersion;
@@ -123,21 +123,21 @@ final class RetiredTable extends ForwardingItemStore {
     }
 
     private void changeAll(Function<Item, Optional<ItemUpdate>> change) {
-        List<ItemRangeQuery> ranges = new ArrayList<>(TransactionItem.ranges(LogSwitch.ITEMS_PER_QUERY));
-        ranges.add(ItemRangeQuery.allOf(SubjectItem.PARTITION_KEY, LogSwitch.ITEMS_PER_QUERY));
-        ranges.add(TopicItem.range(Optional.empty(), LogSwitch.ITEMS_PER_QUERY));
-        ranges.add(GroupItem.range(LogSwitch.ITEMS_PER_QUERY));
+        List<ItemRangeQuery> ranges = new ArrayList<>(TransactionItem.ranges(Cutover.ITEMS_PER_QUERY));
+        ranges.add(ItemRangeQuery.allOf(SubjectItem.PARTITION_KEY, Cutover.ITEMS_PER_QUERY));
+        ranges.add(TopicItem.range(Optional.empty(), Cutover.ITEMS_PER_QUERY));
+        ranges.add(GroupItem.range(Cutover.ITEMS_PER_QUERY));
         List<ItemKey> keys =
                 Collections.synchronizedList(new ArrayList<>(List.of(ProducerIdBlock.key(), AccessVersion.key())));
-        for (Topic topic : LogSwitch.topicsOf(this)) {
-            for (PartitionId partition : LogSwitch.partitionsOf(topic, List.of(this))) {
+        for (Topic topic : Cutover.topicsOf(this)) {
+            for (PartitionId partition : Cutover.partitionsOf(topic, List.of(this))) {
                 keys.add(PartitionHead.key(partition));
-                ranges.add(ShareItem.range(partition, LogSwitch.ITEMS_PER_QUERY));
+                ranges.add(ShareItem.range(partition, Cutover.ITEMS_PER_QUERY));
             }
         }
-        Lanes lanes = new Lanes(environment.executor(), LogSwitch.AT_ONCE);
-        lanes.forEach(ranges, range -> new ItemIterator(table, range).forEachRemaining(entry -> keys.add(entry.key())));
-        lanes.forEach(keys, key -> ThrottlingRetry.patiently(environment, () -> change(key, change)));
+        ParallelLoop loop = new ParallelLoop(environment.executor(), Cutover.AT_ONCE);
+        loop.forEach(ranges, range -> new ItemIterator(table, range).forEachRemaining(entry -> keys.add(entry.key())));
+        loop.forEach(keys, key -> ThrottlingRetry.patiently(environment, () -> change(key, change)));
     }
 
     /** Updates an item until it needs no change, and returns the number of updates. */

@@ -30,7 +30,7 @@ public record RevertedSettings(List<Subscription> subscriptions, List<QueueName>
 
     /** Compares two logs. Only reads, and skips damaged items. */
     public static RevertedSettings of(ItemStore restored, ItemStore replaced) {
-        List<Topic> topics = LogSwitch.publicTopics(replaced);
+        List<Topic> topics = Cutover.publicTopics(replaced);
         Set<TopicId> ids = topics.stream().map(Topic::id).collect(Collectors.toSet());
         List<Subscription> subscriptions = subscriptionsOf(replaced, ids).stream()
                 .filter(subscription -> restored.get(subscription.key()).isEmpty())
@@ -39,13 +39,13 @@ public record RevertedSettings(List<Subscription> subscriptions, List<QueueName>
         List<QueueName> queues = queuesOf(replaced, ids).stream()
                 .filter(queue -> !keptQueues.contains(queue))
                 .toList();
-        return new RevertedSettings(subscriptions, queues, configChanges(topics, LogSwitch.publicTopics(restored)));
+        return new RevertedSettings(subscriptions, queues, configChanges(topics, Cutover.publicTopics(restored)));
     }
 
     /** Leaves out redrives and replays, which belong to another subscription. */
     private static List<Subscription> subscriptionsOf(ItemStore log, Set<TopicId> topics) {
-        return LogSwitch.readSound(
-                        log, Subscription.range(Optional.empty(), LogSwitch.ITEMS_PER_QUERY), Subscription::decode)
+        return Cutover.readSound(
+                        log, Subscription.range(Optional.empty(), Cutover.ITEMS_PER_QUERY), Subscription::decode)
                 .stream()
                 .filter(subscription -> topics.contains(subscription.topicId()))
                 .filter(subscription -> !subscription.isRedrive() && !subscription.isReplay())
@@ -53,7 +53,7 @@ public record RevertedSettings(List<Subscription> subscriptions, List<QueueName>
     }
 
     private static List<QueueName> queuesOf(ItemStore log, Set<TopicId> topics) {
-        return LogSwitch.readSound(log, GroupItem.range(LogSwitch.ITEMS_PER_QUERY), GroupItem::decode).stream()
+        return Cutover.readSound(log, GroupItem.range(Cutover.ITEMS_PER_QUERY), GroupItem::decode).stream()
                 .map(GroupItem::group)
                 .flatMap(group -> group.queues().values().stream()
                         .filter(queue -> topics.contains(queue.topicId()))

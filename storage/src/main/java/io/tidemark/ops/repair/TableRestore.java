@@ -1,6 +1,6 @@
 package io.tidemark.ops.repair;
 
-import io.tidemark.concurrent.Lanes;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.MaintenancePause;
@@ -108,7 +108,7 @@ public record TableRestore(String table, String purpose, Instant time) {
         IntStream.range(0, 16).forEach(digit -> prefixes.add(LogSegment.KEY_PREFIX + Integer.toHexString(digit)));
         IntStream.range(0, ObjectId.PREFIX_COUNT).forEach(number -> prefixes.add(ObjectId.keyPrefix(number)));
         Map<String, Long> counts = new HashMap<>();
-        new Lanes(executor, LISTS_AT_ONCE)
+        new ParallelLoop(executor, LISTS_AT_ONCE)
                 .forEach(
                         marks.isEmpty() ? List.of() : prefixes,
                         prefix -> backups.removeDeleteMarkers(prefix, time, count -> {

@@ -34,7 +34,7 @@ record UnrecordedErasures(ItemStore restored, ItemStore replaced) {
         SortedSet<TopicName> found = new TreeSet<>();
         Map<PartitionId, List<ErasureLink>> chains =
                 linksOf(replaced).stream().collect(Collectors.groupingBy(ErasureLink::partition));
-        for (Topic topic : LogSwitch.publicTopics(restored)) {
+        for (Topic topic : Cutover.publicTopics(restored)) {
             if (isGoneWithoutTrace(topic, chains) || hasBrokenChain(topic, chains)) {
                 found.add(topic.name());
             }
@@ -77,8 +77,8 @@ record UnrecordedErasures(ItemStore restored, ItemStore replaced) {
 
     /** An erasure from only an Iceberg table changes no head. It shows as long as its request is stored. */
     private boolean hasUnrecordedRequest(TopicId table, Set<Bytes> recorded) {
-        ItemRangeQuery requests = RowRemoval.range(table, LogSwitch.ITEMS_PER_QUERY);
-        return LogSwitch.readSound(replaced, requests, (_, item) -> RowRemoval.decode(table, item)).stream()
+        ItemRangeQuery requests = RowRemoval.range(table, Cutover.ITEMS_PER_QUERY);
+        return Cutover.readSound(replaced, requests, (_, item) -> RowRemoval.decode(table, item)).stream()
                 .filter(request ->
                         request.salt().isEmpty() && !request.keyHash().isEmpty())
                 .filter(request -> !recorded.contains(ErasureRecord.salted(table, request.keyHash())))
@@ -93,8 +93,8 @@ record UnrecordedErasures(ItemStore restored, ItemStore replaced) {
         Set<ErasureLink> known = Set.copyOf(linksOf(restored));
         List<ErasureLink> links = new ArrayList<>(linksOf(replaced));
         links.removeIf(known::contains);
-        Set<TopicId> kept = LogSwitch.topicsOf(restored).stream().map(Topic::id).collect(Collectors.toSet());
-        for (Topic topic : LogSwitch.topicsOf(replaced)) {
+        Set<TopicId> kept = Cutover.topicsOf(restored).stream().map(Topic::id).collect(Collectors.toSet());
+        for (Topic topic : Cutover.topicsOf(replaced)) {
             if (!kept.contains(topic.id())) {
                 links.addAll(ErasureLink.closing(new PartitionHeadStore(replaced).readAll(topic.partitions()), now));
             }
@@ -103,6 +103,6 @@ record UnrecordedErasures(ItemStore restored, ItemStore replaced) {
     }
 
     static List<ErasureLink> linksOf(ItemStore log) {
-        return LogSwitch.readSound(log, ErasureLink.all(), ErasureLink::decode);
+        return Cutover.readSound(log, ErasureLink.all(), ErasureLink::decode);
     }
 }

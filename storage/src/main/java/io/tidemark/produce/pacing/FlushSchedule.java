@@ -156,7 +156,7 @@ public final class FlushSchedule {
             flushBulk(client);
         } else if (isIntervalRunning) {
             planEarlyFlush(request);
-        } else if (timing.hasCeiling()) {
+        } else if (timing.hasCap()) {
             planFlushes(client, Integer.MAX_VALUE);
         } else {
             queue.makeAllDueExcept(Set.of());
@@ -165,12 +165,12 @@ public final class FlushSchedule {
     }
 
     /**
-     * Plans the next flush that the ceiling allows for a partition that the server itself writes to.
+     * Plans the next flush that the cap allows for a partition that the server itself writes to.
      *
      * @return false if the write need not wait
      */
     public boolean holdsOwnWrite(PartitionId partition) {
-        if (!timing.hasCeiling() || isStopping) {
+        if (!timing.hasCap() || isStopping) {
             return false;
         }
         planFlushes(() -> queue.makeDue(partition), Integer.MAX_VALUE);
@@ -232,7 +232,7 @@ public final class FlushSchedule {
         int flushes = isStretched() ? Math.min(wanted, MAX_STRETCHED_FLUSHES) : wanted;
         long nowMs = clock.millis();
         long dueMs = endOfPart(nowMs, flushes);
-        if (timing.hasCeiling()) {
+        if (timing.hasCap()) {
             dueMs = endOfPart(dueMs - 1, timing.earlyFlushesAllowed() + 1L);
             if (!isIntervalRunning) {
                 beginInterval(untilTickAfter(0));
@@ -259,9 +259,9 @@ public final class FlushSchedule {
 
     private void joinEarlyFlush(long nowMs, long dueMs, Runnable makeDue) {
         if (!earlyFlushes.containsKey(dueMs)) {
-            // The times alone do not keep the ceiling: a timer can run early, and a stretched interval begins at any
+            // The times alone do not keep the cap: a timer can run early, and a stretched interval begins at any
             // time.
-            if (timing.hasCeiling()) {
+            if (timing.hasCap()) {
                 earlyFlushesInInterval++;
                 if (earlyFlushesInInterval > timing.earlyFlushesAllowed()) {
                     return;
@@ -330,7 +330,7 @@ public final class FlushSchedule {
 
     /** Returns whether even the clients that waiting slows most get only some flushes in an interval. */
     private boolean isRationed() {
-        return isStretched() || timing.hasCeiling();
+        return isStretched() || timing.hasCap();
     }
 
     private long stretchedMs() {

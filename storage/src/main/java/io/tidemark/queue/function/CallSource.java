@@ -4,7 +4,7 @@ import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.partition.PartitionErrorConverter;
@@ -14,7 +14,7 @@ import io.tidemark.queue.QueueHandle.Locked;
 import io.tidemark.queue.QueueHandle.Losses;
 import io.tidemark.queue.QueueHandle.Work;
 import io.tidemark.queue.RecordLock;
-import io.tidemark.queue.function.LetterReader.Letters;
+import io.tidemark.queue.function.DeadLetterReader.DeadLetterCall;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Redrive;
 import io.tidemark.queue.group.QueueFunction.Settings;
@@ -55,8 +55,8 @@ final class CallSource {
      */
     record Taken(List<? extends Call> calls, int offsets, Optional<String> refusal) {}
 
-    /** A dead letter whose new letter could not be appended. */
-    record RefusedLetter(long offset, KafkaErrorDetails details) {}
+    /** A dead letter that has failed again, and whose successor could not be appended. */
+    record RefusedDeadLetter(long offset, KafkaErrorDetails details) {}
 
     /** @param memoryBytes for the records of all running calls */
     CallSource(QueueFunctionService.LogAccess log, QueueHandle queue, long memoryBytes, Consumer<Totals> counts) {
@@ -90,7 +90,7 @@ final class CallSource {
         TopicPartition source = new TopicPartition(queue.name().topic(), partition);
         PageLimits page = new PageLimits(
                 Collections.max(sizes),
-                EventRoom.BYTES,
+                EventCapacity.BYTES,
                 record -> new DeliveredRecord(source, 0, TimestampType.CREATE_TIME, record).maxJsonBytes(),
                 RequestDeadline.NONE);
         return queue.receive(partition, sizes, page, RunLease.TIME, choice, token -> strays.put(token, nowMs))
@@ -99,7 +99,7 @@ final class CallSource {
                     int records = locked.parts().stream().mapToInt(List::size).sum();
                     int offsets = records == 0 && locked.mayHaveMore() ? 1 : records;
                     try {
-                        return new Taken(calls(locked, room(settings)::take), offsets, Optional.empty());
+                        return new Taken(calls(locked, capacity(settings)::take), offsets, Optional.empty());
                     } catch (StoreUnavailableException e) {
                         return new Taken(
                                 calls(locked, Optional::of),
@@ -142,9 +142,9 @@ final class CallSource {
         return strays.size() == before ? scan : queue.scan(queue.partitions());
     }
 
-    private List<QueueCall> calls(Locked locked, Function<DeliveredRecord, Optional<DeliveredRecord>> room) {
+    private List<QueueCall> calls(Locked locked, Function<DeliveredRecord, Optional<DeliveredRecord>> capacity) {
         List<QueueCall> calls = locked.parts().stream()
-                .map(part -> QueueCall.of(queue.name().topic(), part, room))
+                .map(part -> QueueCall.of(queue.name().topic(), part, capacity))
                 .toList();
         calls.stream()
                 .flatMap(call -> call.sent().stream())
@@ -154,8 +154,8 @@ final class CallSource {
         return calls;
     }
 
-    private EventRoom room(Settings settings) {
-        return new EventRoom(settings.decodes() ? log.decoders().get() : UnaryOperator.identity());
+    private EventCapacity capacity(Settings settings) {
+        return new EventCapacity(settings.decodes() ? log.decoders().get() : UnaryOperator.identity());
     }
 
     void settle(QueueHandle.Settlement settlement) {
@@ -166,31 +166,31 @@ final class CallSource {
         counts.accept(new Totals(losses.skipped(), losses.deadLetters()));
     }
 
-    /** Returns the next call of the redrive. If the letters are gone with their topic, that call only ends it. */
-    ResultOrError<Taken> takeLetters(QueueFunction function) {
+    /** Returns the next call of the redrive. If the dead letters are gone with their topic, that call only ends it. */
+    ResultOrError<Taken> takeDeadLetters(QueueFunction function) {
         Redrive redrive = function.redrive().orElseThrow();
         Settings settings = function.settings();
         var isErased = log.deadLetters().erasedValues(new TopicPartition(redrive.topic(), 0));
         return PartitionErrorConverter.guard(queue.name().topic(), () -> {
-            ResultOrError<Letters> letters =
+            ResultOrError<DeadLetterCall> deadLetters =
                     log.topics().describe(redrive.topic()) instanceof ResultOrError.Success<Topic> topic
-                                    && topic.value().id().equals(redrive.letters())
-                            ? new LetterReader(queue, redrive, batchSize(settings), room(settings), isErased)
+                                    && topic.value().id().equals(redrive.deadLetters())
+                            ? new DeadLetterReader(queue, redrive, batchSize(settings), capacity(settings), isErased)
                                     .read(log.fetcher(), topic.value())
-                            : ResultOrError.of(Letters.ending(redrive));
-            return letters.map(call -> new Taken(List.of(call), 0, Optional.empty()));
+                            : ResultOrError.of(DeadLetterCall.ending(redrive));
+            return deadLetters.map(call -> new Taken(List.of(call), 0, Optional.empty()));
         });
     }
 
-    /** Appends a new letter for each one that has failed again, up to the first that is refused. */
-    Optional<RefusedLetter> appendFailed(Letters letters, Answer answer, long nowMs) {
-        TopicName topic = letters.after().topic();
-        for (Map.Entry<Long, NewRecord> letter :
-                letters.failedAgain(answer, nowMs).entrySet()) {
-            // Together, the letters could be larger than the topic allows.
-            if (log.deadLetters().append(topic, new TopicPartition(topic, 0), Map.ofEntries(letter))
+    /** Appends a new dead letter for each one that has failed again, up to the first that is refused. */
+    Optional<RefusedDeadLetter> appendFailed(DeadLetterCall deadLetters, Response response, long nowMs) {
+        TopicName topic = deadLetters.after().topic();
+        for (Map.Entry<Long, NewRecord> deadLetter :
+                deadLetters.failedAgain(response, nowMs).entrySet()) {
+            // Together, the dead letters could be larger than the topic allows.
+            if (log.deadLetters().append(topic, new TopicPartition(topic, 0), Map.ofEntries(deadLetter))
                     instanceof ResultOrError.Failure<?> failure) {
-                return Optional.of(new RefusedLetter(letter.getKey(), failure.details()));
+                return Optional.of(new RefusedDeadLetter(deadLetter.getKey(), failure.details()));
             }
             count(new Losses(0, 1));
         }

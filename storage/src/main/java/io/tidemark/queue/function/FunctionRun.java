@@ -3,7 +3,7 @@ package io.tidemark.queue.function;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.CpuLimit;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.delivery.subscription.SubscriptionStore;
 import io.tidemark.queue.QueueHandle;
 import io.tidemark.queue.QueueHandle.Choice;
@@ -44,7 +44,7 @@ final class FunctionRun {
     private final RuntimeEnvironment environment;
     private final Backlog backlog = new Backlog();
     private final RefusedRecords refused = new RefusedRecords();
-    private final AnswerNotes answers;
+    private final ResponseRecorder responses;
     private long nextLookMs;
     private long nextOpenMs;
     private boolean needsScan;
@@ -64,7 +64,7 @@ final class FunctionRun {
         this.heads = heads;
         this.deadline = deadline;
         this.environment = environment;
-        this.answers = new AnswerNotes(source, lease, backlog, refused, environment.clock());
+        this.responses = new ResponseRecorder(source, lease, backlog, refused, environment.clock());
     }
 
     void run() {
@@ -161,7 +161,7 @@ final class FunctionRun {
         List<QueueHandle.Work> work = source.withoutStrays(scan, now());
         QueueFunction function = lease.function();
         backlog.see(
-                function.isStopped() ? List.of() : work, function.isRedriveDue(now()) && !calls.hasLetters(), now());
+                function.isStopped() ? List.of() : work, function.isRedriveDue(now()) && !calls.hasDeadLetters(), now());
         needsScan = false;
         hasWorkedSinceScan = false;
     }
@@ -186,11 +186,11 @@ final class FunctionRun {
         int batchSize = function.pause().refusals() > 1 ? 1 : source.batchSize(function.settings());
         List<Integer> sizes = backlog.callSizes(partition, free, batchSize, QueueHandle.MAX_LOCKS);
         Choice choice = new Choice(function.pause().isRecent(now()), refused.in(partition, now()));
-        return calls.withRoom(() -> {
+        return calls.withCapacity(() -> {
             long lockedMs = now();
             ResultOrError<CallSource.Taken> taken;
             if (partition == Backlog.REDRIVE) {
-                taken = source.takeLetters(function);
+                taken = source.takeDeadLetters(function);
             } else {
                 taken = source.take(partition, sizes, function.settings(), choice, lockedMs);
             }
@@ -198,7 +198,7 @@ final class FunctionRun {
                 case ResultOrError.Success(var got) -> startTaken(function, partition, got, lockedMs);
                 case ResultOrError.Failure(var details) -> {
                     backlog.failed(partition, now());
-                    answers.noteError("cannot read the records: " + details.message(), "");
+                    responses.recordError("cannot read the records: " + details.message(), "");
                     // A deleted queue shows as a failure too.
                     nextOpenMs = now();
                 }
@@ -241,7 +241,7 @@ final class FunctionRun {
             QueueHandle.Settlement settlement = new QueueHandle.Settlement();
             for (Started one : ended) {
                 if (one.call() instanceof QueueCall call) {
-                    call.settle(one.answer().join(), settlement);
+                    call.settle(one.response().join(), settlement);
                 }
             }
             // The settlement remembers its progress, so each attempt must have the same one.
@@ -250,12 +250,12 @@ final class FunctionRun {
                 return true;
             });
             for (Started one : ended) {
-                answers.note(one);
+                responses.record(one);
                 calls.remove(one);
-                needsScan |= one.answer().join() instanceof Answer.Unavailable;
+                needsScan |= one.response().join() instanceof Response.Unavailable;
             }
             hasWorkedSinceScan = true;
-            if (ended.stream().anyMatch(one -> one.call() instanceof LetterReader.Letters)) {
+            if (ended.stream().anyMatch(one -> one.call() instanceof DeadLetterReader.DeadLetterCall)) {
                 lease.save();
             }
         }

@@ -5,7 +5,7 @@ import static io.tidemark.queue.Acknowledgement.Type.REJECT;
 import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
 
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueHandle.Settlement;
 import io.tidemark.queue.ReceivedRecord;
@@ -35,10 +35,10 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
     /**
      * Creates the call for the records of one lock.
      *
-     * @param room returns a record as the function gets it, or empty if it must go back to the queue
+     * @param capacity returns a record as the function gets it, or empty if it must go back to the queue
      */
     static QueueCall of(
-            TopicName topic, List<ReceivedRecord> received, Function<DeliveredRecord, Optional<DeliveredRecord>> room) {
+            TopicName topic, List<ReceivedRecord> received, Function<DeliveredRecord, Optional<DeliveredRecord>> capacity) {
         QueueCall call = new QueueCall(received.get(0).lock(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         TopicPartition source = new TopicPartition(topic, call.lock.partition());
         for (ReceivedRecord each : received) {
@@ -50,7 +50,7 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
                         each.offset(),
                         each.found().timestampType(),
                         each.found().record());
-                room.apply(stored.withDeliveryCount(each.deliveryCount()))
+                capacity.apply(stored.withDeliveryCount(each.deliveryCount()))
                         .ifPresentOrElse(call.sent::add, () -> call.unsent.add(each.offset()));
             }
         }
@@ -58,15 +58,15 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
     }
 
     /** Adds what the answer means for each record. */
-    void settle(Answer answer, Settlement settlement) {
+    void settle(Response response, Settlement settlement) {
         List<Long> returned = new ArrayList<>(unsent);
         Map<Verdict, Set<Long>> offsets = new LinkedHashMap<>();
         for (int i = 0; i < sent.size(); i++) {
             long offset = sent.get(i).sourceOffset();
-            if (answer instanceof Answer.Unavailable refusal && !refusal.isHandledOrFailed(i)) {
+            if (response instanceof Response.Unavailable refusal && !refusal.isHandledOrFailed(i)) {
                 returned.add(offset);
             } else {
-                offsets.computeIfAbsent(verdict(answer, i), first -> new HashSet<>())
+                offsets.computeIfAbsent(verdict(response, i), first -> new HashSet<>())
                         .add(offset);
             }
         }
@@ -77,8 +77,8 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
                 settlement.add(new Acknowledgement(lock, verdict.type(), Optional.of(named), verdict.reason())));
     }
 
-    private static Verdict verdict(Answer answer, int index) {
-        return answer.failureOf(index)
+    private static Verdict verdict(Response response, int index) {
+        return response.failureOf(index)
                 .map(failed -> new Verdict(
                         failed.rejected().contains(index) ? REJECT : RELEASE, Optional.of(failed.reasonOf(index))))
                 .orElse(new Verdict(ACCEPT, Optional.empty()));

@@ -168,7 +168,7 @@ public final class QueueFunctionService {
     public long redriveLag(QueueFunction function) {
         return function.unfinishedRedrive()
                 .map(redrive -> log.heads()
-                        .read(new PartitionId(redrive.letters(), 0))
+                        .read(new PartitionId(redrive.deadLetters(), 0))
                         .map(head -> head.offsets().dropped())
                         .orElse(DroppedOffsets.NONE)
                         .keptBetween(redrive.next(), redrive.end()))
@@ -228,28 +228,28 @@ public final class QueueFunctionService {
         return log.queues()
                 .open(name)
                 .then(queue -> require(queue)
-                        .then(item -> lettersOf(queue).map(letters -> {
+                        .then(item -> deadLettersOf(queue).map(deadLetters -> {
                             long end = log.heads()
-                                    .read(letters.partition(0))
+                                    .read(deadLetters.partition(0))
                                     .map(PartitionHead::lastStableOffset)
                                     .orElse(0L);
-                            store.change(item, function -> redriving(function, letters, end));
+                            store.change(item, function -> redriving(function, deadLetters, end));
                             triggers.wake(queue.topic().partition(0));
                             return name;
                         })));
     }
 
     /** As in a subscription, a redrive also runs if the function was paused before. */
-    private static QueueFunction redriving(QueueFunction function, Topic letters, long end) {
+    private static QueueFunction redriving(QueueFunction function, Topic deadLetters, long end) {
         long next = function.redrive()
-                .filter(last -> last.letters().equals(letters.id()))
+                .filter(last -> last.deadLetters().equals(deadLetters.id()))
                 .map(Redrive::next)
                 .orElse(0L);
-        return function.with(new Redrive(letters.name(), letters.id(), next, end, 0))
+        return function.with(new Redrive(deadLetters.name(), deadLetters.id(), next, end, 0))
                 .with(function.isStopped() ? Stop.ALL_BUT_REDRIVE : Stop.NONE);
     }
 
-    private ResultOrError<Topic> lettersOf(QueueHandle queue) {
+    private ResultOrError<Topic> deadLettersOf(QueueHandle queue) {
         if (queue.isOnDeadLetters()) {
             return ResultOrError.failure(
                     KafkaError.INVALID_REQUEST, "A queue on a dead-letter topic has no dead letters of its own.");

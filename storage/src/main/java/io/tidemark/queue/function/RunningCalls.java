@@ -2,7 +2,7 @@ package io.tidemark.queue.function;
 
 import io.tidemark.delivery.DeliveryMemory;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class RunningCalls implements AutoCloseable {
 
     /** @param untilMs when the call has ended at the latest. It differs for each call of a run. */
     record Started(
-            Call call, CompletableFuture<Answer> answer, int sizeBytes, long atMs, long untilMs, boolean isMade) {}
+            Call call, CompletableFuture<Response> response, int sizeBytes, long atMs, long untilMs, boolean isMade) {}
 
     RunningCalls(SubscriberInvoker invoker, Executor threads, DeliveryMemory memory, RuntimeEnvironment environment) {
         this.invoker = invoker;
@@ -40,38 +40,38 @@ final class RunningCalls implements AutoCloseable {
     }
 
     /** Runs an action that reads up to one event of records. Returns false if there is no memory for that. */
-    boolean withRoom(Runnable action) {
+    boolean withCapacity(Runnable action) {
         if (!memory.tryAdd(
-                EventRoom.BYTES, started.stream().mapToLong(Started::sizeBytes).sum())) {
+                EventCapacity.BYTES, started.stream().mapToLong(Started::sizeBytes).sum())) {
             return false;
         }
         try {
             action.run();
             return true;
         } finally {
-            memory.release(EventRoom.BYTES);
+            memory.release(EventCapacity.BYTES);
         }
     }
 
     void start(String function, Call call) {
-        CompletableFuture<Answer> answer = call.sent().isEmpty()
-                ? CompletableFuture.completedFuture(new Answer.Handled())
+        CompletableFuture<Response> response = call.sent().isEmpty()
+                ? CompletableFuture.completedFuture(new Response.Handled())
                 : onThread(() -> invoker.call(function, call.sent()))
                         .map(running -> running.exceptionally(RunningCalls::unexpected))
                         .orElseGet(() -> CompletableFuture.completedFuture(
-                                new Answer.Unavailable("no thread is available to invoke the function", false)));
-        add(call, answer, /* isMade= */ true);
+                                new Response.Unavailable("no thread is available to invoke the function", false)));
+        add(call, response, /* isMade= */ true);
     }
 
     /** Adds a call that is not made. */
     void refuse(Call call, String error) {
-        add(call, CompletableFuture.completedFuture(new Answer.Unavailable(error, false)), /* isMade= */ false);
+        add(call, CompletableFuture.completedFuture(new Response.Unavailable(error, false)), /* isMade= */ false);
     }
 
-    private void add(Call call, CompletableFuture<Answer> answer, boolean isMade) {
+    private void add(Call call, CompletableFuture<Response> response, boolean isMade) {
         lastEndMs = Math.max(lastEndMs + 1, environment.clock().millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis());
         Started one =
-                new Started(call, answer, call.sizeBytes(), environment.clock().millis(), lastEndMs, isMade);
+                new Started(call, response, call.sizeBytes(), environment.clock().millis(), lastEndMs, isMade);
         memory.add(one.sizeBytes());
         started.add(one);
     }
@@ -85,9 +85,9 @@ final class RunningCalls implements AutoCloseable {
     }
 
     /** The function may have run. So the delivery counts, or the records could come again for ever. */
-    private static Answer unexpected(Throwable failure) {
+    private static Response unexpected(Throwable failure) {
         LOG.error("a function invocation failed unexpectedly", failure);
-        return new Answer.Failed(Optional.empty(), "the invocation failed unexpectedly; the log has the details");
+        return new Response.Failed(Optional.empty(), "the invocation failed unexpectedly; the log has the details");
     }
 
     boolean hasEnded() {
@@ -96,7 +96,7 @@ final class RunningCalls implements AutoCloseable {
 
     /** Returns calls that have their answer. They count until {@link #remove} is called. */
     List<Started> ended(int most) {
-        return started.stream().filter(one -> one.answer().isDone()).limit(most).toList();
+        return started.stream().filter(one -> one.response().isDone()).limit(most).toList();
     }
 
     void remove(Started one) {
@@ -109,11 +109,11 @@ final class RunningCalls implements AutoCloseable {
     }
 
     boolean waitsForFunction() {
-        return started.stream().anyMatch(one -> !one.answer().isDone());
+        return started.stream().anyMatch(one -> !one.response().isDone());
     }
 
-    boolean hasLetters() {
-        return started.stream().anyMatch(one -> one.call() instanceof LetterReader.Letters);
+    boolean hasDeadLetters() {
+        return started.stream().anyMatch(one -> one.call() instanceof DeadLetterReader.DeadLetterCall);
     }
 
     int count() {
@@ -139,7 +139,7 @@ final class RunningCalls implements AutoCloseable {
             timer = onThread(sleep).orElseGet(() -> CompletableFuture.completedFuture(sleep.get()));
         }
         CompletableFuture<?>[] events = Stream.concat(
-                        Stream.of(timer), started.stream().map(Started::answer))
+                        Stream.of(timer), started.stream().map(Started::response))
                 .toArray(CompletableFuture<?>[]::new);
         environment.sleeper().await(CompletableFuture.anyOf(events));
     }

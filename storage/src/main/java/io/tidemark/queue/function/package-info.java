@@ -7,8 +7,8 @@
  *   <li>{@link io.tidemark.queue.function.RunStarter} starts a run for each queue that has work.
  *   <li>{@link io.tidemark.queue.function.FunctionRun} is that run. It holds the
  *       {@link io.tidemark.queue.function.RunLease}.
- *   <li>{@link io.tidemark.queue.function.QueueCall} and {@link io.tidemark.queue.function.LetterReader} interpret the
- *       function's response, for records and for dead letters respectively.
+ *   <li>{@link io.tidemark.queue.function.QueueCall} and {@link io.tidemark.queue.function.DeadLetterReader} interpret
+ *       the function's response, for records and for dead letters respectively.
  * </ol>
  */
 @NullMarked

@@ -83,13 +83,13 @@ public record QueueFunction(
             return earlier.stream().anyMatch(calls -> calls.run() == fromMs) ? unusedEnd(fromMs + 1) : fromMs;
         }
 
-        /** Returns until when lost calls take all of these places; empty if they do not. */
-        public Optional<Long> filledUntilMs(int places, long nowMs) {
+        /** Returns until when lost calls take all of these permits; empty if they do not. */
+        public Optional<Long> filledUntilMs(int permits, long nowMs) {
             return earlier.stream()
                     .filter(calls -> calls.isLost() && calls.untilMs() > nowMs)
                     .map(Calls::untilMs)
                     .sorted(Comparator.reverseOrder())
-                    .skip(places - 1L)
+                    .skip(permits - 1L)
                     .findFirst();
         }
 
@@ -177,22 +177,22 @@ public record QueueFunction(
     public record Failure(String error, long atMs) {}
 
     /**
-     * The dead letters that the function gets again: the offsets from {@code next} to before {@code end}, in partition 0.
-     * It stays when it is done, so that the next redrive begins there.
+     * The dead letters that the function gets again: the offsets from {@code next} to before {@code end}, in partition
+     * 0. It stays when it is done, so that the next redrive begins there.
      *
-     * @param batchSize the most letters in a call, while the one that fails is searched for; 0 for no limit
+     * @param batchSize the most dead letters in a call, while the one that fails is searched for; 0 for no limit
      */
-    public record Redrive(TopicName topic, TopicId letters, long next, long end, int batchSize) {
+    public record Redrive(TopicName topic, TopicId deadLetters, long next, long end, int batchSize) {
         public Redrive at(long offset) {
-            return new Redrive(topic, letters, offset, end, batchSize);
+            return new Redrive(topic, deadLetters, offset, end, batchSize);
         }
 
         public Redrive endingAt(long offset) {
-            return new Redrive(topic, letters, next, offset, batchSize);
+            return new Redrive(topic, deadLetters, next, offset, batchSize);
         }
 
         public Redrive inBatchesOf(int size) {
-            return new Redrive(topic, letters, next, end, size);
+            return new Redrive(topic, deadLetters, next, end, size);
         }
     }
 
@@ -212,7 +212,7 @@ public record QueueFunction(
         return redrive.filter(range -> range.next() < range.end());
     }
 
-    /** A call of an earlier run may have the next letters. So the redrive waits for those calls. */
+    /** A call of an earlier run may have the next dead letters. So the redrive waits for those calls. */
     public boolean isRedriveDue(long nowMs) {
         return unfinishedRedrive().isPresent()
                 && stop != Stop.ALL

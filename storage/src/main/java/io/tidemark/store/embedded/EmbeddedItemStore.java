@@ -175,7 +175,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         MVStore old = store;
         try (DatabaseDraft copy = beginDraft(opened.items())) {
             while (mayErase && read(copy::copyStep)) {
-                opened.objects().ifPresent(objects -> objects.checkRoomToCopy(DatabaseDraft.STEP_BYTES));
+                opened.objects().ifPresent(objects -> objects.checkSpaceToCopy(DatabaseDraft.STEP_BYTES));
             }
             replaceBy(copy, opened.items());
         } finally {

@@ -238,7 +238,7 @@ final class ItemFiles {
         checkWritable();
         Effect effect = Effect.NONE;
         try {
-            makeRoomFor(entry);
+            freeSpaceFor(entry);
             journal.write(entry);
             effect = Effect.UNKNOWN;
             journal.sync();
@@ -270,7 +270,7 @@ final class ItemFiles {
      * this fails. The caller must then close the old one.
      */
     void replaceBy(DatabaseDraft draft) throws IOException {
-        // No checkpoint of the old file: after many deletions, it needs twice the room of the draft. The journal of
+        // No checkpoint of the old file: after many deletions, it needs twice the space of the draft. The journal of
         // the writes stays until the next one, and gives the same items with either file.
         database.finishFailedFlush();
         database = draft.takeOver(path());
@@ -280,8 +280,8 @@ final class ItemFiles {
         journal.erase();
     }
 
-    private void makeRoomFor(Bytes entry) throws IOException {
-        if (journal.hasRoomFor(entry) || (lacksCheckpoint && journal.hasReserveFor(entry))) {
+    private void freeSpaceFor(Bytes entry) throws IOException {
+        if (journal.hasSpaceFor(entry) || (lacksCheckpoint && journal.hasReserveFor(entry))) {
             return;
         }
         try {

@@ -160,7 +160,7 @@ final class Journal implements Closeable {
      * Returns whether an entry with this content fits into this write-ahead log, and leaves the reserve free. If it does
      * not fit, the caller should call {@link #clear} before writing it.
      */
-    boolean hasRoomFor(Bytes content) {
+    boolean hasSpaceFor(Bytes content) {
         return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes - reserveBytes;
     }
 

@@ -155,7 +155,7 @@ final class AuditTest extends AuditTestLog {
 
     @Test
     void auditReportsMissingOffsetsAfterASegment() {
-        dropPlaces();
+        dropLocations();
         LogSegment segment = segment();
         putSegment(new LogSegment(0, MERGED - 2, segment.object(), segment.sizeBytes(), 5, segment.blocks()));
         assertFound(QUICK, AuditRule.LOG_HAS_NO_GAP, "orders-0");

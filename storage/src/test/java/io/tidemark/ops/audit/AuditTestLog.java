@@ -94,12 +94,14 @@ abstract class AuditTestLog {
         items.put(TimeIndexEntry.key(partition, 1, entry.timestampMs()), entry.encode(), List.of());
     }
 
-    /** Removes the places of all index entries. Otherwise they would also contradict a changed page or segment. */
-    void dropPlaces() {
+    /**
+     * Removes the batch locations of all index entries. Otherwise they would also contradict a changed page or segment.
+     */
+    void dropLocations() {
         items.query(TimeIndexEntry.all(partition, 1, ItemStore.MAX_KEYS))
                 .entries()
                 .forEach(found -> putEntry(
-                        TimeIndexEntry.decode(found.key(), found.item()).withoutPlaces()));
+                        TimeIndexEntry.decode(found.key(), found.item()).withoutLocations()));
     }
 
     void change(String key, UnaryOperator<byte[]> change) {

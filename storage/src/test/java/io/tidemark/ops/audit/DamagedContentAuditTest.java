@@ -65,7 +65,7 @@ final class DamagedContentAuditTest extends AuditTestLog {
 
     @Test
     void auditReportsBatchReferenceThatDoesNotMatchItsBatch() {
-        dropPlaces();
+        dropLocations();
         List<BatchReference> references = new ArrayList<>(page().references());
         BatchReference.InObject other = (BatchReference.InObject) references.get(3);
         references.set(

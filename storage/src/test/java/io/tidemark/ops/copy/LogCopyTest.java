@@ -184,7 +184,7 @@ final class LogCopyTest {
     }
 
     @Test
-    void targetCarriesOutAnOrderOfTheSource() {
+    void targetCarriesOutAnErasureRequestOfTheSource() {
         TopicPartition first = new TopicPartition(topic.name(), 0);
         NewRecord record = new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.of(Bytes.utf8("v")), List.of());
         TestEnvironment.value(TestEnvironment.produce(
@@ -876,10 +876,12 @@ final class LogCopyTest {
         assertThat(requests.get(1)).isLessThanOrEqualTo(12 * requests.get(0));
     }
 
-    /** With a short delete.retention.ms, the order ends while the other topic still uses the shared object. */
+    /**
+     * With a short delete.retention.ms, the erasure request ends while the other topic still uses the shared object.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"86400000", "60000"})
-    void erasedBytesArriveOnlyWithConsentAndOnlyForTwoDays(String deleteRetentionMs) {
+    void erasedBytesArriveOnlyWithConfirmationAndOnlyForTwoDays(String deleteRetentionMs) {
         Topic people = source.create("people", 1, Map.of("delete.retention.ms", deleteRetentionMs));
         TopicPartition person = new TopicPartition(people.name(), 0);
         source.process()

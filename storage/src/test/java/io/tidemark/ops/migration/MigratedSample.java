@@ -21,7 +21,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.RawBatchBuilder;
-import io.tidemark.simulation.StoredPlaces;
+import io.tidemark.simulation.StoredBatchLocations;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -64,15 +64,15 @@ public final class MigratedSample {
         assertAudited();
     }
 
-    /** Gives the release's segments their places, which must change no answer. */
-    void assertSegmentsGetPlaces() {
+    /** Gives the release's segments their batch locations, which must change no answer. */
+    void assertSegmentsGetLocations() {
         PartitionId events = JavaApi.value(api.log().topics().describe(new TopicName(SampleWriter.EVENTS)))
                 .partition(0);
-        assertThat(StoredPlaces.segmentsWithoutPlaces(items, events)).isNotEmpty();
+        assertThat(StoredBatchLocations.segmentsWithoutLocations(items, events)).isNotEmpty();
 
         api.maintain(List.of("add-places"), List.copyOf(api.topics().keySet()));
 
-        assertThat(StoredPlaces.segmentsWithoutPlaces(items, events)).isEmpty();
+        assertThat(StoredBatchLocations.segmentsWithoutLocations(items, events)).isEmpty();
         assertAnswersLikeItsRelease();
     }
 

@@ -53,7 +53,7 @@ class ReleasedDirectoriesTest {
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
             migrated.assertAnswersLikeItsRelease();
-            migrated.assertSegmentsGetPlaces();
+            migrated.assertSegmentsGetLocations();
             migrated.assertWorkGoesOn();
             migrated.assertMaintenanceGoesOn();
             migrated.assertJoinsChangeNoAnswer();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.ops.audit.DataIntegrityAudit;
 import io.tidemark.ops.audit.TestAudits;
@@ -51,14 +51,14 @@ final class ReleasedErasuresTest {
         "interrupted, WAITING, bob0 ann1 bob1 ann2 bob2 tombstone",
         "erased, ERASED, bob0 bob1 bob2 tombstone"
     })
-    void orderOfTheReleaseEndsWithOnlyTheOtherKeyLeft(String topic, ErasureOrders.State state, String before) {
-        assertThat(orders(topic)).extracting(ErasureOrders.Order::state).containsExactly(state);
+    void requestOfTheReleaseEndsWithOnlyTheOtherKeyLeft(String topic, ErasureRequests.State state, String before) {
+        assertThat(requests(topic)).extracting(ErasureRequests.ErasureRequest::state).containsExactly(state);
         assertThat(values(topic)).containsExactly(before.split(" "));
 
         maintainForDays(3);
 
         assertThat(values(topic)).containsExactly("bob0", "bob1", "bob2");
-        assertThat(orders(topic)).isEmpty();
+        assertThat(requests(topic)).isEmpty();
     }
 
     @Test
@@ -83,9 +83,9 @@ final class ReleasedErasuresTest {
         }
     }
 
-    private List<ErasureOrders.Order> orders(String name) {
+    private List<ErasureRequests.ErasureRequest> requests(String name) {
         Topic topic = JavaApi.value(log.topics().describe(new TopicName(name)));
-        return ErasureOrders.read(store.items(), topic.partition(0)).orders();
+        return ErasureRequests.read(store.items(), topic.partition(0)).requests();
     }
 
     private List<String> values(String topic) {

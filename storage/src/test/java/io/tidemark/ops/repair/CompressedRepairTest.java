@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.common.Bytes;
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.Places;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.ops.audit.AuditFinding;
@@ -16,7 +16,7 @@ import io.tidemark.ops.copy.LogCopy;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.simulation.EventLog;
 import io.tidemark.simulation.PlainObjects;
-import io.tidemark.simulation.StoredPlaces;
+import io.tidemark.simulation.StoredBatchLocations;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.SegmentCompression;
@@ -116,8 +116,8 @@ final class CompressedRepairTest {
     @ValueSource(strings = {"has a span with a wrong frame", "differs from its segment in compression"})
     void auditFindsAnIndexEntryWithWrongFrames(String fault) {
         LogSegment segment = threeBlocks(ZSTD);
-        TimeIndexEntry entry = StoredPlaces.entries(log.items(), log.partition).getFirst();
-        List<Span> spans = ((Places.InSegment) entry.places().orElseThrow())
+        TimeIndexEntry entry = StoredBatchLocations.entries(log.items(), log.partition).getFirst();
+        List<Span> spans = ((BatchLocations.InSegment) entry.locations().orElseThrow())
                 .spans().stream()
                         .map(span -> fault.contains("wrong frame") ? withShorterFrame(span) : withoutFrame(span))
                         .toList();

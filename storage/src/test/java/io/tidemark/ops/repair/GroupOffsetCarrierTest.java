@@ -8,7 +8,7 @@ import io.tidemark.TestProcess;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.common.Bytes;
-import io.tidemark.ops.repair.LogSwitch.CarriedOffsets;
+import io.tidemark.ops.repair.Cutover.CarriedOffsets;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
@@ -61,12 +61,12 @@ final class GroupOffsetCarrierTest {
 
             try {
                 wasKilled = RestoreSimulationTest.isKilledAtWrite(
-                        write, stop, kill -> restored.switchFrom(Optional.of(old), kill));
+                        write, stop, kill -> restored.cutOverFrom(Optional.of(old), kill));
             } catch (RepairException e) {
                 // An append turns the kill into an error of its batch.
                 assertThat(e).hasMessageContaining("consumer groups cannot be stored");
             }
-            restored.switchFrom(Optional.of(old));
+            restored.cutOverFrom(Optional.of(old));
 
             assertThat(offsetsOf(restored)).as("write %d", write).isEqualTo(Map.of("young", "1"));
         }
@@ -109,7 +109,7 @@ final class GroupOffsetCarrierTest {
     }
 
     private CarriedOffsets cutOver(RestorableLog restored) {
-        return restored.switcher(StoreInterceptor.NONE)
+        return restored.cutover(StoreInterceptor.NONE)
                 .adopt(Optional.of(live.table(StoreInterceptor.NONE)))
                 .orElseThrow()
                 .groupOffsets();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.layout.AbortedTransaction;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OpenTransactions;
@@ -150,7 +150,7 @@ final class LogRepairTest {
 
         assertThat(plan.failedErasures()).isEqualTo(hasEarlierRecord ? List.of(tombstone) : List.of());
         assertThat(live.maintain(StoreInterceptor.NONE).failed()).hasSize(hasEarlierRecord ? 1 : 0);
-        assertThat(ErasureOrders.read(live.env.items(), live.partition).in(ErasureOrders.State.FAILED))
+        assertThat(ErasureRequests.read(live.env.items(), live.partition).in(ErasureRequests.State.FAILED))
                 .hasSize(hasEarlierRecord ? 1 : 0);
         assertThat(live.records()).hasSize(hasEarlierRecord ? 2 : 1);
     }
@@ -180,7 +180,7 @@ final class LogRepairTest {
         assertThat(restored.maintain(StoreInterceptor.NONE).failed()).hasSize(isLeft ? 1 : 0);
         assertThat(restored.offsets()).isEqualTo(isLeft ? List.of(0L, 1L, 2L) : List.of(0L, 2L));
         restored.live(2);
-        assertThat(ErasureOrders.read(restored.env.items(), restored.partition).orders())
+        assertThat(ErasureRequests.read(restored.env.items(), restored.partition).requests())
                 .hasSize(isLeft ? 1 : 0);
     }
 

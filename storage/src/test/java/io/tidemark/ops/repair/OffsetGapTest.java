@@ -44,7 +44,7 @@ final class OffsetGapTest {
         tokenAtZero = follow(live, Optional.empty()).nextToken();
         live.append(10, "a", "b");
         log = live.restoreAs("restored");
-        log.switchFrom(Optional.empty());
+        log.cutOverFrom(Optional.empty());
         gapEnd = log.head().offsets().high();
     }
 

@@ -10,7 +10,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.Sha256;
-import io.tidemark.layout.ErasureOrders;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.ErasureRecord;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.record.BatchWriter;
@@ -78,7 +78,7 @@ final class RepeatedErasureTest {
     }
 
     private static ErasurePlan plan(RestorableLog restored, RestorableLog replaced) {
-        return restored.switcher(StoreInterceptor.NONE)
+        return restored.cutover(StoreInterceptor.NONE)
                 .planErasures(Optional.of(replaced.table(StoreInterceptor.NONE)));
     }
 
@@ -96,7 +96,7 @@ final class RepeatedErasureTest {
         restored.repair(Optional.of(live));
         ErasurePlan plan = plan(restored, live);
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
 
         assertThat(plan.keysByTopic()).containsExactly(entry(ORDERS.topic(), 1));
         assertThat(plan.isComplete()).isTrue();
@@ -113,7 +113,7 @@ final class RepeatedErasureTest {
         RestorableLog restored = live.restoreAs("restored");
         erase(live, "customer-17");
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
         restored.live(6);
 
         assertThat(erasureRecordsOf(restored)).isNotEmpty();
@@ -147,11 +147,11 @@ final class RepeatedErasureTest {
         assertThat(plan(restored, live).keysByTopic()).isEmpty();
         erase(live, "ann");
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
 
         assertThat(keysOf(restored)).containsExactly("bob", "bob", "-ann", "-ann");
         restored.live(3);
-        assertThat(ErasureOrders.read(restored.env.items(), restored.partition).orders())
+        assertThat(ErasureRequests.read(restored.env.items(), restored.partition).requests())
                 .isEmpty();
     }
 
@@ -160,11 +160,11 @@ final class RepeatedErasureTest {
         RestorableLog first = live.restoreAs("first");
         RestorableLog second = live.restoreAs("second");
         erase(live, "ann");
-        first.switchFrom(Optional.of(live));
+        first.cutOverFrom(Optional.of(live));
         erase(first, "bob");
 
         ErasurePlan plan = plan(second, first);
-        second.switchFrom(Optional.of(first));
+        second.cutOverFrom(Optional.of(first));
 
         assertThat(plan.keysByTopic()).containsExactly(entry(ORDERS.topic(), 2));
         assertThat(plan.isComplete()).isTrue();
@@ -176,11 +176,11 @@ final class RepeatedErasureTest {
         RestorableLog restored = live.restoreAs("restored");
         erase(live, "ann");
         live.append(10, "ann");
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
         erase(restored, "bob");
 
         assertThat(plan(live, restored).isComplete()).isTrue();
-        live.switchFrom(Optional.of(restored));
+        live.cutOverFrom(Optional.of(restored));
         live.live(3);
 
         assertThat(keysOf(live)).containsExactly("ann");
@@ -190,11 +190,11 @@ final class RepeatedErasureTest {
     void laterWriteInALogThatHasMissedTheErasureStaysAndGetsNoTombstone() {
         RestorableLog restored = live.restoreAs("restored");
         erase(live, "ann");
-        restored.switchFrom(Optional.empty());
+        restored.cutOverFrom(Optional.empty());
         restored.append(10, "ann");
-        live.switchFrom(Optional.of(restored));
+        live.cutOverFrom(Optional.of(restored));
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
 
         assertThat(keysOf(restored)).containsExactly("bob", "bob", "ann");
         restored.live(3);
@@ -209,11 +209,11 @@ final class RepeatedErasureTest {
         Topic again = live.env.create("orders", 1, Map.of());
         live.process().erasures().eraseFromBackups(again, Bytes.utf8("ann"), List.of(0L));
         live.passes(Duration.ofMinutes(1));
-        restored.switchFrom(Optional.empty());
+        restored.cutOverFrom(Optional.empty());
         restored.append(10, "ann");
-        live.switchFrom(Optional.of(restored));
+        live.cutOverFrom(Optional.of(restored));
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
 
         assertThat(keysOf(restored)).containsExactly("bob", "bob", "ann");
     }
@@ -226,7 +226,7 @@ final class RepeatedErasureTest {
         live.passes(Duration.ofHours(2));
         live.maintain(StoreInterceptor.NONE);
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
 
         assertThat(keysOf(restored)).containsExactly("bob", "bob", "-ann");
     }
@@ -234,19 +234,19 @@ final class RepeatedErasureTest {
     @ParameterizedTest
     @CsvSource({"dlq.packers, __dlq.errors.", "orders.mail.dead, tidemark-"})
     void deadLetterThatWasDeletedBeforeTheErasureDoesNotReturn(String name, String prefix) {
-        TopicPartition letters = new TopicPartition(new TopicName(name), 0);
+        TopicPartition deadLetters = new TopicPartition(new TopicName(name), 0);
         live.env.create(name, 1, Map.of("retention.ms", "-1"));
         List<NewRecord> records = List.of(
-                letter("ann", prefix, "orders"), letter("ann", prefix, "other"), letter("bob", prefix, "orders"));
-        value(TestEnvironment.produce(live.process(), letters, BatchWriter.plain(records, Optional.empty())));
+                deadLetter("ann", prefix, "orders"), deadLetter("ann", prefix, "other"), deadLetter("bob", prefix, "orders"));
+        value(TestEnvironment.produce(live.process(), deadLetters, BatchWriter.plain(records, Optional.empty())));
         RestorableLog restored = live.restoreAs("restored");
-        value(live.process().topics().delete(letters.topic()));
+        value(live.process().topics().delete(deadLetters.topic()));
         erase(live, "ann");
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
         restored.live(2);
 
-        assertThat(restored.env.fetch(letters, 0, 1 << 20).batches())
+        assertThat(restored.env.fetch(deadLetters, 0, 1 << 20).batches())
                 .flatExtracting(batch -> batch.records())
                 .extracting(StoredRecord::offset)
                 .containsExactly(1L, 2L);
@@ -254,35 +254,35 @@ final class RepeatedErasureTest {
 
     @Test
     void delayedDeadLetterOfAnErasedRecordDoesNotTakeThatOfALaterWriteAlong() {
-        TopicPartition letters = new TopicPartition(new TopicName("dlq.packers"), 0);
+        TopicPartition deadLetters = new TopicPartition(new TopicName("dlq.packers"), 0);
         live.env.create("dlq.packers", 1, Map.of("retention.ms", "-1"));
         RestorableLog restored = live.restoreAs("restored");
         erase(live, "ann");
-        value(live.process().erasures().erase(letters, Bytes.utf8("ann"), RequestDeadline.NONE));
-        restored.switchFrom(Optional.empty());
+        value(live.process().erasures().erase(deadLetters, Bytes.utf8("ann"), RequestDeadline.NONE));
+        restored.cutOverFrom(Optional.empty());
         long later = restored.head().offsets().high();
         restored.append(10, "ann");
         String prefix = "__dlq.errors.";
-        List<NewRecord> records = List.of(letter("ann", prefix, "orders", later), letter("ann", prefix, "orders", 0));
+        List<NewRecord> records = List.of(deadLetter("ann", prefix, "orders", later), deadLetter("ann", prefix, "orders", 0));
         long first = value(TestEnvironment.produce(
-                        restored.process(), letters, BatchWriter.plain(records, Optional.empty())))
+                        restored.process(), deadLetters, BatchWriter.plain(records, Optional.empty())))
                 .baseOffset();
-        live.switchFrom(Optional.of(restored));
+        live.cutOverFrom(Optional.of(restored));
 
-        restored.switchFrom(Optional.of(live));
+        restored.cutOverFrom(Optional.of(live));
         restored.live(3);
 
-        assertThat(restored.env.fetch(letters, first, 1 << 20).batches())
+        assertThat(restored.env.fetch(deadLetters, first, 1 << 20).batches())
                 .flatExtracting(batch -> batch.records())
                 .extracting(StoredRecord::offset)
                 .containsExactly(first);
     }
 
-    private NewRecord letter(String key, String prefix, String origin) {
-        return letter(key, prefix, origin, 1);
+    private NewRecord deadLetter(String key, String prefix, String origin) {
+        return deadLetter(key, prefix, origin, 1);
     }
 
-    private NewRecord letter(String key, String prefix, String origin, long offset) {
+    private NewRecord deadLetter(String key, String prefix, String origin, long offset) {
         NewRecord record = live.record(key, 10);
         List<RecordHeader> headers = Stream.of(
                         entry("topic", origin), entry("partition", "0"), entry("offset", "" + offset))
@@ -351,7 +351,7 @@ final class RepeatedErasureTest {
                     call -> call.isFor(UnfinishedCopy.KEY) && call.isWrite(),
                     () -> value(old.process().erasures().erase(other, Bytes.utf8("eve"), RequestDeadline.NONE)));
         }
-        restored.switchFrom(Optional.of(old), calls);
+        restored.cutOverFrom(Optional.of(old), calls);
         return calls.calls().stream()
                 .filter(call -> call.kind() == StoreCall.CallType.GET_OBJECT)
                 .count();
@@ -377,7 +377,7 @@ final class RepeatedErasureTest {
     void missingOldTableIsReported() {
         RestorableLog restored = live.restoreAs("restored");
 
-        assertThat(restored.switcher(StoreInterceptor.NONE)
+        assertThat(restored.cutover(StoreInterceptor.NONE)
                         .planErasures(Optional.empty())
                         .isReplacedLogUnknown())
                 .isTrue();
@@ -392,10 +392,10 @@ final class RepeatedErasureTest {
         FaultInjector calls = new FaultInjector()
                 .beforeFirst(call -> call.isFor(UnfinishedCopy.KEY) && call.isWrite(), () -> erase(live, "bob"))
                 .beforeFirst(
-                        call -> call.isWrite() && call.isFor(ErasureOrders.key(live.partition)),
+                        call -> call.isWrite() && call.isFor(ErasureRequests.key(live.partition)),
                         () -> assertThat(restored.tryAppend(writer)).isEmpty());
 
-        restored.switchFrom(Optional.of(live), calls);
+        restored.cutOverFrom(Optional.of(live), calls);
 
         assertThat(keysOf(restored)).containsExactlyInAnyOrder("k1", "-ann", "-bob");
     }
@@ -419,8 +419,8 @@ final class RepeatedErasureTest {
         erase(old, "ann");
 
         boolean hasDied =
-                RestoreSimulationTest.isKilledAtWrite(write, stop, kill -> restored.switchFrom(Optional.of(old), kill));
-        restored.switchFrom(Optional.of(old));
+                RestoreSimulationTest.isKilledAtWrite(write, stop, kill -> restored.cutOverFrom(Optional.of(old), kill));
+        restored.cutOverFrom(Optional.of(old));
 
         assertThat(keysOf(restored)).as("write %d", write).contains("-ann").doesNotContain("ann");
         assertThat(erasureRecordsOf(restored)).containsAll(erasureRecordsOf(old));

@@ -167,17 +167,17 @@ final class RestorableLog {
         new BucketOwnership(bucket(StoreInterceptor.NONE), table(StoreInterceptor.NONE)).adopt(environment());
     }
 
-    LogSwitch switcher(StoreInterceptor calls) {
-        return new LogSwitch(bucket(calls), table(calls), environment());
+    Cutover cutover(StoreInterceptor calls) {
+        return new Cutover(bucket(calls), table(calls), environment());
     }
 
     /** The old table is empty if it is deleted. */
-    void switchFrom(Optional<RestorableLog> old) {
-        switchFrom(old, StoreInterceptor.NONE);
+    void cutOverFrom(Optional<RestorableLog> old) {
+        cutOverFrom(old, StoreInterceptor.NONE);
     }
 
-    void switchFrom(Optional<RestorableLog> old, StoreInterceptor calls) {
-        switcher(calls).adopt(old.map(log -> log.table(calls)));
+    void cutOverFrom(Optional<RestorableLog> old, StoreInterceptor calls) {
+        cutover(calls).adopt(old.map(log -> log.table(calls)));
     }
 
     PartitionHead head() {

@@ -66,7 +66,7 @@ final class RestoreSimulationTest {
                     assertRepaired(restored, Optional.of(live), backup.records(), restored.repair(Optional.of(live)));
                 }
                 restored.assertCanBeCopied();
-                restored.switchFrom(Optional.of(live));
+                restored.cutOverFrom(Optional.of(live));
                 restored.assertSound();
                 live = restored;
             }
@@ -136,11 +136,11 @@ final class RestoreSimulationTest {
     }
 
     @Test
-    void switchThatIsKilledAtAnyWriteUsesNoOffsetTwice() throws InterruptedException {
+    void cutoverThatIsKilledAtAnyWriteUsesNoOffsetTwice() throws InterruptedException {
         SeededTestRunner.forEach(2, 8, seed -> {
             for (FaultInjector.Stop stop : FaultInjector.Stop.values()) {
                 int write = 1;
-                while (switchBesideStaleClients(seed, write, stop)) {
+                while (cutoverBesideStaleClients(seed, write, stop)) {
                     write++;
                 }
                 assertThat(write).isGreaterThan(20);
@@ -149,10 +149,10 @@ final class RestoreSimulationTest {
     }
 
     /**
-     * Kills a switch. At random, the operator then first gives up and lets the old table go on. After the switch, the operator goes
-     * back, and that is killed too. Returns whether a switch came to this write.
+     * Kills a cutover. At random, the operator then first gives up and lets the old table go on. After the cutover, the
+     * operator goes back, and that is killed too. Returns whether a cutover came to this write.
      */
-    private static boolean switchBesideStaleClients(long seed, int write, FaultInjector.Stop stop) {
+    private static boolean cutoverBesideStaleClients(long seed, int write, FaultInjector.Stop stop) {
         Random history = new Random(seed * 0x9E3779B97F4A7C15L);
         RestorableLog live = new RestorableLog(seed, "delete");
         live.adopt();
@@ -165,20 +165,20 @@ final class RestoreSimulationTest {
         live.append(10, "dropped");
 
         boolean wasKilled =
-                isKilledAtWrite(write, stop, kill -> restored.switchFrom(Optional.of(live), clients.beside(kill)));
-        if (!restored.switcher(StoreInterceptor.NONE).ownership().isOwner() && random.nextBoolean()) {
+                isKilledAtWrite(write, stop, kill -> restored.cutOverFrom(Optional.of(live), clients.beside(kill)));
+        if (!restored.cutover(StoreInterceptor.NONE).ownership().isOwner() && random.nextBoolean()) {
             Optional<String> id = TableIdItem.read(live.env.items());
-            live.switchFrom(Optional.empty());
+            live.cutOverFrom(Optional.empty());
             assertThat(TableIdItem.read(live.env.items())).isEqualTo(id);
             live.append(10, "dropped");
             live.assertSound();
         }
-        restored.switchFrom(Optional.of(live), clients.beside(new FaultInjector()));
+        restored.cutOverFrom(Optional.of(live), clients.beside(new FaultInjector()));
         clients.assertGoOnIn(restored);
 
         StaleClients later = new StaleClients(restored, random);
-        wasKilled |= isKilledAtWrite(write, stop, kill -> live.switchFrom(Optional.of(restored), later.beside(kill)));
-        live.switchFrom(Optional.of(restored));
+        wasKilled |= isKilledAtWrite(write, stop, kill -> live.cutOverFrom(Optional.of(restored), later.beside(kill)));
+        live.cutOverFrom(Optional.of(restored));
         later.assertGoOnIn(live);
         return wasKilled;
     }

@@ -6,7 +6,7 @@ import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
@@ -53,10 +53,10 @@ import java.util.stream.Stream;
  */
 final class FunctionEnvironment {
     static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
-    static final TopicName LETTERS = new TopicName("dlq.billing");
-    static final Answer HANDLED = new Answer.Handled();
-    static final Answer FAILED = new Answer.Failed(Optional.empty(), "no such account");
-    static final Answer THROTTLED = new Answer.Unavailable("Rate exceeded", false);
+    static final TopicName DEAD_LETTERS = new TopicName("dlq.billing");
+    static final Response HANDLED = new Response.Handled();
+    static final Response FAILED = new Response.Failed(Optional.empty(), "no such account");
+    static final Response THROTTLED = new Response.Unavailable("Rate exceeded", false);
     /** What Lambda's 15 minutes leave for starting calls. */
     static final Duration RUN_TIME = Duration.ofSeconds(570);
 
@@ -75,11 +75,11 @@ final class FunctionEnvironment {
     boolean losesStarts;
     int wakes;
     int mostRunning;
-    long countedLetters;
+    long countedDeadLetters;
     Optional<Duration> measuredLag = Optional.empty();
     private final List<Duration> lastHandled = new ArrayList<>();
     private int running;
-    private Function<Invocation, Answer> function = call -> HANDLED;
+    private Function<Invocation, Response> function = call -> HANDLED;
 
     record Invocation(Duration at, List<DeliveredRecord> records) {
         List<String> values() {
@@ -136,12 +136,12 @@ final class FunctionEnvironment {
                 QUEUE, new Settings("function", concurrency, batchSize, false), 100, /* startsPaused= */ false));
     }
 
-    void answer(Function<Invocation, Answer> newFunction) {
+    void answer(Function<Invocation, Response> newFunction) {
         function = newFunction;
     }
 
     /** For the function: takes this time, and then succeeds. */
-    Answer handledAfter(Duration duration) {
+    Response handledAfter(Duration duration) {
         time.sleep(duration);
         return HANDLED;
     }
@@ -159,26 +159,26 @@ final class FunctionEnvironment {
     }
 
     /** Returns the answer that rejects one record, and has handled the others. */
-    static Answer rejecting(int index, String reason) {
-        return new Answer.Failed(
+    static Response rejecting(int index, String reason) {
+        return new Response.Failed(
                 Optional.of(index), reason, Set.of(index), Map.of(index, reason), Set.of(index), false);
     }
 
     /** For the function: handles five records in each ten seconds, and refuses the rest of a call. */
-    Answer limited(Invocation call, List<String> handled, boolean namesTheRest) {
-        int room = (int) Math.min(
+    Response limited(Invocation call, List<String> handled, boolean namesTheRest) {
+        int capacity = (int) Math.min(
                 call.records().size(),
                 5
                         - lastHandled.stream()
                                 .filter(at -> at.plusSeconds(10).compareTo(call.at()) > 0)
                                 .count());
-        handled.addAll(call.values().subList(0, room));
-        lastHandled.addAll(Collections.nCopies(room, call.at()));
+        handled.addAll(call.values().subList(0, capacity));
+        lastHandled.addAll(Collections.nCopies(capacity, call.at()));
         Set<Integer> done =
-                Set.copyOf(IntStream.range(0, namesTheRest ? room : 0).boxed().toList());
-        return room == call.records().size()
+                Set.copyOf(IntStream.range(0, namesTheRest ? capacity : 0).boxed().toList());
+        return capacity == call.records().size()
                 ? HANDLED
-                : new Answer.Unavailable("slow down", false, Duration.ofSeconds(10), false, done);
+                : new Response.Unavailable("slow down", false, Duration.ofSeconds(10), false, done);
     }
 
     static String[] jobs(int count) {
@@ -217,7 +217,7 @@ final class FunctionEnvironment {
                                     this::call,
                                     time,
                                     new RequestDeadline(log.now().plus(RUN_TIME)),
-                                    more -> countedLetters += more.deadLetters()));
+                                    more -> countedDeadLetters += more.deadLetters()));
         } catch (StoreUnavailableException e) {
             if (!faults.triggered()) {
                 throw e;
@@ -226,7 +226,7 @@ final class FunctionEnvironment {
         runs.add(time.elapsed().minus(start));
     }
 
-    private Answer call(String name, List<DeliveredRecord> records) {
+    private Response call(String name, List<DeliveredRecord> records) {
         Invocation call = new Invocation(time.elapsed(), records);
         calls.add(call);
         mostRunning = Math.max(mostRunning, ++running);
@@ -257,14 +257,14 @@ final class FunctionEnvironment {
         return value(functions.find(QUEUE)).orElseThrow();
     }
 
-    List<StoredRecord> letters() {
-        return log.fetch(new TopicPartition(LETTERS, 0), 0, 32 << 20).batches().stream()
+    List<StoredRecord> deadLetters() {
+        return log.fetch(new TopicPartition(DEAD_LETTERS, 0), 0, 32 << 20).batches().stream()
                 .flatMap(batch -> batch.records().stream())
                 .toList();
     }
 
-    static String header(StoredRecord letter, String name) {
-        return letter.headers().stream()
+    static String header(StoredRecord deadLetter, String name) {
+        return deadLetter.headers().stream()
                 .filter(header -> header.name().equals("__dlq.errors." + name))
                 .map(header -> header.value().orElseThrow().utf8())
                 .reduce((first, second) -> "twice")

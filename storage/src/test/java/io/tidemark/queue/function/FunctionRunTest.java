@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.function.FunctionEnvironment.Invocation;
 import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.simulation.FaultInjector;
@@ -227,7 +227,7 @@ final class FunctionRunTest {
     @Test
     @Exhaustive
     void callWhoseAnswerIsLostKeepsItsThreadForTheLongestCall() {
-        env.answer(call -> env.calls.size() == 1 ? new Answer.Unavailable("connection reset", true) : HANDLED);
+        env.answer(call -> env.calls.size() == 1 ? new Response.Unavailable("connection reset", true) : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
 
@@ -263,7 +263,7 @@ final class FunctionRunTest {
         env.setFunction(10, 10);
         env.seconds(3_600);
 
-        assertThat(env.letters()).isEmpty();
+        assertThat(env.deadLetters()).isEmpty();
         assertThat(env.calls).hasSizeBetween(50, 70);
         assertThat(env.runs.stream().mapToLong(Duration::toSeconds).sum()).isLessThan(60);
         assertThat(env.measuredLag).contains(Duration.ofHours(1));
@@ -332,6 +332,6 @@ final class FunctionRunTest {
         assertThat(two.stored().lastFailure().orElseThrow().error()).startsWith("cannot read the records: ");
         assertThat(two.runs).isNotEmpty().allMatch(time -> time.toSeconds() < 3);
         assertThat(two.status().lag()).isEqualTo(1);
-        assertThat(two.letters()).isEmpty();
+        assertThat(two.deadLetters()).isEmpty();
     }
 }

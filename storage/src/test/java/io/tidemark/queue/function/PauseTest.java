@@ -7,7 +7,7 @@ import static io.tidemark.queue.function.FunctionEnvironment.rejecting;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.function.FunctionEnvironment.Invocation;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +58,7 @@ final class PauseTest {
     @ValueSource(booleans = {false, true})
     void resumeEndsTheWaitAfterARefusalOrALostAnswer(boolean isLost) {
         env.answer(call ->
-                env.calls.size() == 1 ? new Answer.Unavailable("no", isLost, Duration.ofMinutes(15), false) : HANDLED);
+                env.calls.size() == 1 ? new Response.Unavailable("no", isLost, Duration.ofMinutes(15), false) : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
         env.seconds(5);

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.function.FunctionEnvironment.Invocation;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.store.StoreUnavailableException;
@@ -33,8 +33,8 @@ final class QueueCallTest {
     private final FunctionEnvironment env = new FunctionEnvironment(1);
 
     /** Returns the records that come again, after a call with four has had this answer. */
-    private List<String> againAfter(Answer answer) {
-        env.answer(call -> env.calls.size() == 1 ? answer : HANDLED);
+    private List<String> againAfter(Response response) {
+        env.answer(call -> env.calls.size() == 1 ? response : HANDLED);
         env.append(0, "a", "b", "c", "d");
         env.setFunction(1, 10);
         env.seconds(11);
@@ -59,12 +59,12 @@ final class QueueCallTest {
 
     @Test
     void namedRecordIsReleasedWithAllLaterOnes() {
-        assertThat(againAfter(new Answer.Failed(Optional.of(2), "named"))).containsExactly("c2 at 10", "d2 at 10");
+        assertThat(againAfter(new Response.Failed(Optional.of(2), "named"))).containsExactly("c2 at 10", "d2 at 10");
     }
 
     @Test
     void withOthersHandledOnlyTheNamedRecordsAreReleased() {
-        assertThat(againAfter(new Answer.Failed(Optional.of(0), "named", Set.of(0, 2))))
+        assertThat(againAfter(new Response.Failed(Optional.of(0), "named", Set.of(0, 2))))
                 .containsExactly("a2 at 10", "c2 at 10");
     }
 
@@ -81,32 +81,32 @@ final class QueueCallTest {
 
         env.seconds(600);
 
-        assertThat(env.letters()).singleElement().satisfies(letter -> {
-            assertThat(letter.value()).contains(Bytes.utf8("bad"));
-            assertThat(header(letter, "message")).isEqualTo("no such account");
+        assertThat(env.deadLetters()).singleElement().satisfies(deadLetter -> {
+            assertThat(deadLetter.value()).contains(Bytes.utf8("bad"));
+            assertThat(header(deadLetter, "message")).isEqualTo("no such account");
         });
-        assertThat(env.countedLetters).isEqualTo(1);
+        assertThat(env.countedDeadLetters).isEqualTo(1);
         assertThat(env.status().lag()).isZero();
     }
 
     @Test
-    void rejectedRecordBecomesALetterAtOnceAndEachLetterHasItsOwnReason() {
+    void rejectedRecordBecomesADeadLetterAtOnceAndEachDeadLetterHasItsOwnReason() {
         env.configure("share.delivery.count.limit", 2);
-        Answer both = new Answer.Failed(
+        Response both = new Response.Failed(
                 Optional.of(1), "no stock", Set.of(1, 2), Map.of(1, "no stock", 2, "no price"), Set.of(2), false);
-        Answer again = new Answer.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
+        Response again = new Response.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
         env.answer(call -> env.calls.size() == 1 ? both : again);
         env.append(0, "a", "b", "c", "d");
         env.setFunction(1, 10);
 
         env.seconds(1);
 
-        assertThat(env.letters()).hasSize(1);
+        assertThat(env.deadLetters()).hasSize(1);
         assertThat(env.stored().lastFailure().orElseThrow().error()).isEqualTo("no stock");
         env.seconds(10);
         assertThat(env.values()).containsExactly(List.of("a", "b", "c", "d"), List.of("b"));
-        assertThat(env.letters())
-                .extracting(letter -> header(letter, "offset") + " " + header(letter, "message"))
+        assertThat(env.deadLetters())
+                .extracting(deadLetter -> header(deadLetter, "offset") + " " + header(deadLetter, "message"))
                 .containsExactly("2 no price", "1 still none");
     }
 
@@ -116,23 +116,23 @@ final class QueueCallTest {
         env.answer(call -> {
             Set<Integer> all = IntStream.range(0, call.records().size()).boxed().collect(Collectors.toSet());
             Map<Integer, String> reasons = all.stream().collect(Collectors.toMap(i -> i, call.values()::get));
-            return new Answer.Failed(Optional.of(0), "no", all, reasons, all, false);
+            return new Response.Failed(Optional.of(0), "no", all, reasons, all, false);
         });
         IntStream.range(0, 500).forEach(i -> env.append(0, i + " " + "v".repeat(8_500)));
         env.setFunction(1, 500);
 
         env.seconds(1);
 
-        assertThat(env.letters())
+        assertThat(env.deadLetters())
                 .hasSize(500)
-                .allMatch(letter -> letter.value().orElseThrow().utf8().startsWith(header(letter, "message")));
+                .allMatch(deadLetter -> deadLetter.value().orElseThrow().utf8().startsWith(header(deadLetter, "message")));
     }
 
     @ParameterizedTest
     @CsvSource({"5, 5", "30, 60", "900, 900"})
     void retryAfterSetsThePause(long seconds, long nextCall) {
         env.answer(call -> env.calls.size() == 1
-                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
+                ? new Response.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
                 : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
@@ -148,7 +148,7 @@ final class QueueCallTest {
             env.time.sleep(Duration.ofMillis(100L * call.records().get(0).sourceOffset()));
             return switch (call.at().isZero() ? call.values().get(0) : "later") {
                 case "0", "2" -> THROTTLED;
-                case "1" -> new Answer.Unavailable("busy", false, Duration.ofSeconds(8), false);
+                case "1" -> new Response.Unavailable("busy", false, Duration.ofSeconds(8), false);
                 default -> HANDLED;
             };
         });
@@ -178,7 +178,7 @@ final class QueueCallTest {
 
     @Test
     void callsThatDropTheirConnectionsTogetherEachCountForThirtySeconds() {
-        Answer dropped = new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
+        Response dropped = new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
         env.answer(call -> {
             env.time.sleep(Duration.ofSeconds(40));
             return dropped;
@@ -194,7 +194,7 @@ final class QueueCallTest {
     @Test
     @Exhaustive
     void callThatDropsItsConnectionCountsForTheConcurrencyAndAsADelivery() {
-        Answer dropped = new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
+        Response dropped = new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
         env.answer(call -> env.calls.size() == 1 ? dropped : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
@@ -217,7 +217,7 @@ final class QueueCallTest {
         env.seconds(1);
 
         assertThat(env.values()).containsExactly(List.of("a", "c"));
-        assertThat(header(env.letters().get(0), "message")).isEqualTo("The record is too large for an event.");
+        assertThat(header(env.deadLetters().get(0), "message")).isEqualTo("The record is too large for an event.");
         assertThat(env.status().lag()).isZero();
     }
 

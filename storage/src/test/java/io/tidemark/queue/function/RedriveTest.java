@@ -2,7 +2,7 @@ package io.tidemark.queue.function;
 
 import static io.tidemark.queue.function.FunctionEnvironment.FAILED;
 import static io.tidemark.queue.function.FunctionEnvironment.HANDLED;
-import static io.tidemark.queue.function.FunctionEnvironment.LETTERS;
+import static io.tidemark.queue.function.FunctionEnvironment.DEAD_LETTERS;
 import static io.tidemark.queue.function.FunctionEnvironment.QUEUE;
 import static io.tidemark.queue.function.FunctionEnvironment.THROTTLED;
 import static io.tidemark.queue.function.FunctionEnvironment.header;
@@ -14,7 +14,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.DeliveredRecord;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.maintenance.GapWriter;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.group.QueueFunction.Settings;
@@ -67,7 +67,7 @@ final class RedriveTest {
     }
 
     @Test
-    void functionGetsEachLetterOnceUnderItsFirstPartitionAndOffset() {
+    void functionGetsEachDeadLetterOnceUnderItsFirstPartitionAndOffset() {
         env.append(0, "a");
         env.append(1, "b", "c");
         giveUpAll();
@@ -105,10 +105,10 @@ final class RedriveTest {
     void lagLeavesOutTheGapOfARestore() {
         env.append(0, "a", "b");
         giveUpAll();
-        Topic letters = value(env.deliver.topics().describe(FunctionEnvironment.LETTERS));
+        Topic deadLetters = value(env.deliver.topics().describe(FunctionEnvironment.DEAD_LETTERS));
         GapWriter gaps = new GapWriter(env.log.objects(), env.log.items(), env.log.environment());
-        gaps.mergeAll(letters, letters.partitions());
-        gaps.dropUpTo(letters.partition(0), 1L << 40);
+        gaps.mergeAll(deadLetters, deadLetters.partitions());
+        gaps.dropUpTo(deadLetters.partition(0), 1L << 40);
 
         value(env.functions.redrive(QUEUE));
 
@@ -119,20 +119,20 @@ final class RedriveTest {
     }
 
     @Test
-    void letterThatFailsAgainBecomesANewLetterForTheNextRedrive() {
+    void deadLetterThatFailsAgainBecomesANewDeadLetterForTheNextRedrive() {
         env.append(0, "a", "bad", "c");
         giveUpAll();
-        env.answer(call -> new Answer.Failed(
+        env.answer(call -> new Response.Failed(
                 Optional.of(0), "still bad", Set.of(call.values().indexOf("bad"))));
 
         redrive();
 
         assertThat(env.calls).hasSize(1);
-        assertThat(env.letters())
+        assertThat(env.deadLetters())
                 .hasSize(4)
                 .last()
-                .satisfies(letter -> assertThat(
-                                Stream.of("offset", "delivery.count", "message").map(name -> header(letter, name)))
+                .satisfies(deadLetter -> assertThat(
+                                Stream.of("offset", "delivery.count", "message").map(name -> header(deadLetter, name)))
                         .containsExactly("1", "3", "still bad"));
         env.calls.clear();
         redrive();
@@ -140,7 +140,7 @@ final class RedriveTest {
     }
 
     @Test
-    void erasedLetterThatFailsAgainBecomesNoNewLetter() {
+    void erasedDeadLetterThatFailsAgainBecomesNoNewDeadLetter() {
         NewRecord record = new NewRecord(
                 env.log.clock().millis(), Optional.of(Bytes.utf8("ann")), Optional.of(Bytes.utf8("secret")), List.of());
         value(TestEnvironment.produce(
@@ -151,21 +151,21 @@ final class RedriveTest {
         env.answer(call -> {
             value(env.deliver
                     .erasures()
-                    .erase(new TopicPartition(LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
+                    .erase(new TopicPartition(DEAD_LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
             return FAILED;
         });
 
         redrive();
 
         assertThat(env.calls).hasSize(1);
-        assertThat(env.letters())
-                .extracting(letter -> letter.value().isPresent())
+        assertThat(env.deadLetters())
+                .extracting(deadLetter -> deadLetter.value().isPresent())
                 .containsExactly(true, false);
     }
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void letterOfAnErasedKeyIsPassedOver(boolean hasOrderAmongTheLetters) {
+    void deadLetterOfAnErasedKeyIsPassedOver(boolean hasErasureAmongTheDeadLetters) {
         List<NewRecord> records = Stream.of("ann", "bob")
                 .map(name -> Optional.of(Bytes.utf8(name)))
                 .map(name -> new NewRecord(env.log.clock().millis(), name, name, List.of()))
@@ -174,7 +174,7 @@ final class RedriveTest {
         value(TestEnvironment.produce(env.deliver, source, BatchWriter.plain(records, Optional.empty())));
         giveUpAll();
         value(env.functions.pause(QUEUE));
-        TopicPartition erased = hasOrderAmongTheLetters ? new TopicPartition(LETTERS, 0) : source;
+        TopicPartition erased = hasErasureAmongTheDeadLetters ? new TopicPartition(DEAD_LETTERS, 0) : source;
         value(env.deliver.erasures().erase(erased, Bytes.utf8("ann"), RequestDeadline.NONE));
 
         redrive();
@@ -183,15 +183,15 @@ final class RedriveTest {
         assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
-    private List<String> newLetters(int old) {
-        return env.letters().stream()
+    private List<String> newDeadLetters(int old) {
+        return env.deadLetters().stream()
                 .skip(old)
-                .map(letter -> letter.value().orElseThrow().utf8())
+                .map(deadLetter -> deadLetter.value().orElseThrow().utf8())
                 .toList();
     }
 
-    /** Makes a letter of each record, in their order. */
-    private void appendLetters(String... values) {
+    /** Makes a dead letter of each record, in their order. */
+    private void appendDeadLetters(String... values) {
         env.answer(call -> FunctionEnvironment.rejecting(0, "no"));
         env.append(0, values);
         env.setFunction(1, 1);
@@ -202,8 +202,8 @@ final class RedriveTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "4, false", "9, false", "0, true", "4, true"})
-    void onlyTheLetterAtWhichTheFunctionFailsBecomesANewLetter(String bad, boolean isNamed) {
-        appendLetters(jobs(10));
+    void onlyTheDeadLetterAtWhichTheFunctionFailsBecomesANewDeadLetter(String bad, boolean isNamed) {
+        appendDeadLetters(jobs(10));
         List<String> handled = new ArrayList<>();
         env.answer(call -> {
             int index = call.values().indexOf(bad);
@@ -211,20 +211,20 @@ final class RedriveTest {
             if (index < 0) {
                 return HANDLED;
             }
-            return new Answer.Failed(isNamed ? Optional.of(index) : Optional.empty(), "bad");
+            return new Response.Failed(isNamed ? Optional.of(index) : Optional.empty(), "bad");
         });
 
         redrive();
 
-        assertThat(newLetters(10)).containsExactly(bad);
+        assertThat(newDeadLetters(10)).containsExactly(bad);
         assertThat(handled).hasSize(9).doesNotHaveDuplicates();
         assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
     @Exhaustive
-    void searchForTheBadLetterGoesOnInTheNextRun() {
-        appendLetters(jobs(10));
+    void searchForTheBadDeadLetterGoesOnInTheNextRun() {
+        appendDeadLetters(jobs(10));
         env.answer(call -> {
             env.time.sleep(Duration.ofSeconds(call.values().contains("0") ? 300 : 0));
             return call.values().contains("0") ? FAILED : HANDLED;
@@ -233,7 +233,7 @@ final class RedriveTest {
 
         env.seconds(1_800);
 
-        assertThat(newLetters(10)).containsExactly("0");
+        assertThat(newDeadLetters(10)).containsExactly("0");
         assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
@@ -241,7 +241,7 @@ final class RedriveTest {
     void callWhoseAnswerWasLostDoesNotHoldUpARedrive() {
         env.configure("share.delivery.count.limit", 2);
         env.configure("tidemark.retry.backoff.ms", 0);
-        env.answer(call -> new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true));
+        env.answer(call -> new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true));
         env.append(0, "a");
         env.setFunction(10, 10);
         env.seconds(1);
@@ -266,16 +266,16 @@ final class RedriveTest {
         assertThat(env.calls)
                 .extracting(call -> call.records().get(0).record().timestampMs())
                 .containsExactly(writtenMs, writtenMs);
-        assertThat(env.letters()).isNotEmpty().allMatch(letter -> letter.timestampMs() >= writtenMs + 180_000);
+        assertThat(env.deadLetters()).isNotEmpty().allMatch(deadLetter -> deadLetter.timestampMs() >= writtenMs + 180_000);
     }
 
     @Test
-    void redriveStopsAtANewLetterThatItsTopicRefusesAndGoesOnThereNextTime() {
-        appendLetters("a", "bad", "c");
+    void redriveStopsAtANewDeadLetterThatItsTopicRefusesAndGoesOnThereNextTime() {
+        appendDeadLetters("a", "bad", "c");
         env.answer(call -> call.values().contains("bad")
                 ? FunctionEnvironment.rejecting(call.values().indexOf("bad"), "no")
                 : HANDLED);
-        limitLetters(100);
+        limitDeadLetters(100);
 
         redrive();
         env.seconds(180);
@@ -283,34 +283,34 @@ final class RedriveTest {
         assertThat(env.calls).hasSize(1);
         assertThat(env.functions.redriveLag(env.stored())).isZero();
         assertThat(env.stored().lastFailure().orElseThrow().error()).contains("redrive has stopped", "redrive again");
-        limitLetters(100_000);
+        limitDeadLetters(100_000);
         redrive();
         assertThat(env.values().get(1)).containsExactly("bad", "c");
-        assertThat(newLetters(3)).containsExactly("bad");
+        assertThat(newDeadLetters(3)).containsExactly("bad");
     }
 
     @ParameterizedTest
     @CsvSource({"0", "2", "9"})
-    void letterThatGets404AloneBecomesANewLetterWithoutADelivery(String bad) {
-        appendLetters(jobs(10));
+    void deadLetterThatGets404AloneBecomesANewDeadLetterWithoutADelivery(String bad) {
+        appendDeadLetters(jobs(10));
         env.answer(call ->
-                call.values().contains(bad) ? new Answer.Unavailable("404", false, Duration.ZERO, true) : HANDLED);
+                call.values().contains(bad) ? new Response.Unavailable("404", false, Duration.ZERO, true) : HANDLED);
 
         redrive();
 
         assertThat(env.values().stream().filter(call -> !call.contains(bad)).flatMap(List::stream))
                 .hasSize(9)
                 .doesNotHaveDuplicates();
-        assertThat(newLetters(10)).containsExactly(bad);
-        assertThat(header(env.letters().get(10), "delivery.count")).isEqualTo("1");
+        assertThat(newDeadLetters(10)).containsExactly(bad);
+        assertThat(header(env.deadLetters().get(10), "delivery.count")).isEqualTo("1");
         assertThat(env.functions.redriveLag(env.stored())).isZero();
         assertThat(env.stored().pause().refusals()).isZero();
         assertThat(env.stored().lastFailure().orElseThrow().error()).contains("404", "offset " + bad + " of orders-0");
     }
 
     @Test
-    void redriveGoesOnAtTheFirstLetterThatARefusalNames() {
-        appendLetters(jobs(12));
+    void redriveGoesOnAtTheFirstDeadLetterThatARefusalNames() {
+        appendDeadLetters(jobs(12));
         List<String> handled = new ArrayList<>();
         env.answer(call -> env.limited(call, handled, true));
 
@@ -319,17 +319,17 @@ final class RedriveTest {
         assertThat(env.stored().lastFailure().orElseThrow().error()).endsWith("is waiting at offset 5 of orders-0.");
         env.seconds(20);
         assertThat(handled).containsExactly(jobs(12));
-        assertThat(newLetters(12)).isEmpty();
+        assertThat(newDeadLetters(12)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"true, 2", "true, 4", "false, 2", "false, 4"})
     void recordThatIsRejectedBeforeAPauseDoesNotComeAgain(boolean isRedrive, int count) {
-        Answer.Failed rejected = new Answer.Failed(Optional.of(0), "no address", Set.of(0), Map.of(), Set.of(0), false);
-        Answer pause =
-                new Answer.Unavailable("429", false, Duration.ofSeconds(3), false, Set.of(1), Optional.of(rejected));
+        Response.Failed rejected = new Response.Failed(Optional.of(0), "no address", Set.of(0), Map.of(), Set.of(0), false);
+        Response pause =
+                new Response.Unavailable("429", false, Duration.ofSeconds(3), false, Set.of(1), Optional.of(rejected));
         if (isRedrive) {
-            appendLetters(jobs(count));
+            appendDeadLetters(jobs(count));
             env.answer(call -> env.calls.size() == 1 ? pause : HANDLED);
             redrive();
         } else {
@@ -343,12 +343,12 @@ final class RedriveTest {
 
         assertThat(env.values().stream().skip(1).flatMap(List::stream))
                 .containsExactlyElementsOf(List.of(jobs(count)).subList(2, count));
-        assertThat(newLetters(isRedrive ? count : 0)).containsExactly("0");
+        assertThat(newDeadLetters(isRedrive ? count : 0)).containsExactly("0");
     }
 
     @Test
     void redriveThatIsRefusedInTheMiddleOfItsBatchAdvancesWithSmallerOnes() {
-        appendLetters(jobs(12));
+        appendDeadLetters(jobs(12));
         List<String> handled = new ArrayList<>();
         env.answer(call -> env.limited(call, handled, false));
 
@@ -357,14 +357,14 @@ final class RedriveTest {
 
         assertThat(handled).contains(jobs(12));
         assertThat(env.functions.redriveLag(env.stored())).isZero();
-        assertThat(newLetters(12)).isEmpty();
+        assertThat(newDeadLetters(12)).isEmpty();
     }
 
     @Test
-    void letterThatIsAlwaysRefusedLeavesTheFirstCallAfterAPauseToNewRecords() {
-        appendLetters("bad");
+    void deadLetterThatIsAlwaysRefusedLeavesTheFirstCallAfterAPauseToNewRecords() {
+        appendDeadLetters("bad");
         env.answer(call -> call.values().contains("bad")
-                ? new Answer.Unavailable("429", false, Duration.ofSeconds(30), false)
+                ? new Response.Unavailable("429", false, Duration.ofSeconds(30), false)
                 : HANDLED);
         redrive();
         env.append(0, "new");
@@ -376,35 +376,35 @@ final class RedriveTest {
         assertThat(env.functions.redriveLag(env.stored())).isEqualTo(1);
     }
 
-    private void limitLetters(int bytes) {
+    private void limitDeadLetters(int bytes) {
         value(env.log
                 .process()
                 .topics()
-                .alterConfigs(LETTERS, List.of(TopicConfigChange.set("max.message.bytes", Integer.toString(bytes)))));
+                .alterConfigs(DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", Integer.toString(bytes)))));
         // The run has a cache of topics.
         env.seconds(60);
     }
 
     @Test
-    void lettersOfAnotherTopicAndRecordsOfStrangersArePassedOver() {
+    void deadLettersOfAnotherTopicAndRecordsOfStrangersArePassedOver() {
         QueueName other = new QueueName(new TopicName("refunds"), QUEUE.group());
         env.log.create(other.topic(), 1);
         env.createQueue(other);
         env.append(new TopicPartition(other.topic(), 0), "refund");
-        env.append(new TopicPartition(LETTERS, 0), "no letter");
+        env.append(new TopicPartition(DEAD_LETTERS, 0), "no letter");
         env.append(0, "order");
         value(env.functions.put(other, new Settings("function", 1, 1, false), 100, /* startsPaused= */ false));
         giveUpAll();
 
         redrive();
 
-        assertThat(env.letters()).hasSize(3);
+        assertThat(env.deadLetters()).hasSize(3);
         assertThat(env.values()).containsExactly(List.of("order"));
         assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
     @Test
-    void letterWithoutContentIsNotSentAndStaysALetter() {
+    void deadLetterWithoutContentIsNotSentAndStaysADeadLetter() {
         env.configure("errors.deadletterqueue.copy.record.enable", false);
         env.append(0, "a");
         giveUpAll();
@@ -414,11 +414,11 @@ final class RedriveTest {
         redrive();
 
         assertThat(env.calls).isEmpty();
-        assertThat(env.letters()).hasSize(2);
+        assertThat(env.deadLetters()).hasSize(2);
     }
 
     @Test
-    void refusedCallAndLostStartPassNoLetter() {
+    void refusedCallAndLostStartPassNoDeadLetter() {
         env.append(0, "a");
         giveUpAll();
         env.answer(call -> env.calls.size() == 1 ? THROTTLED : HANDLED);
@@ -430,7 +430,7 @@ final class RedriveTest {
         env.seconds(60);
 
         assertThat(sent()).containsExactly("orders-0@0 #3", "orders-0@0 #3");
-        assertThat(env.letters()).hasSize(1);
+        assertThat(env.deadLetters()).hasSize(1);
     }
 
     @Test
@@ -456,7 +456,7 @@ final class RedriveTest {
         env.append(0, "a", "b");
         giveUpAll();
         value(env.functions.redrive(QUEUE));
-        value(env.log.process().topics().delete(LETTERS));
+        value(env.log.process().topics().delete(DEAD_LETTERS));
         env.seconds(31);
         assertThat(env.functions.redriveLag(env.stored())).isZero();
         env.append(0, "c");
@@ -468,20 +468,20 @@ final class RedriveTest {
     }
 
     @Test
-    void topicThatIsMadeAgainGetsNoLetterOfTheDeletedOne() {
+    void topicThatIsMadeAgainGetsNoDeadLetterOfTheDeletedOne() {
         env.append(0, "old");
         giveUpAll();
-        StoredRecord old = env.letters().get(0);
+        StoredRecord old = env.deadLetters().get(0);
         appendAsAnEarlierRelease(old);
         value(env.log.process().topics().delete(QUEUE.topic()));
         env.seconds(31);
         env.log.create(QUEUE.topic(), 2);
         env.createQueue(QUEUE);
-        // A letter can land after its topic was made again.
-        appendLetter(new NewRecord(env.log.clock().millis(), old.key(), old.value(), old.headers()));
+        // A dead letter can land after its topic was made again.
+        appendDeadLetter(new NewRecord(env.log.clock().millis(), old.key(), old.value(), old.headers()));
         env.append(0, "new");
         giveUpAll();
-        appendAsAnEarlierRelease(env.letters().get(3));
+        appendAsAnEarlierRelease(env.deadLetters().get(3));
 
         redrive();
 
@@ -489,20 +489,20 @@ final class RedriveTest {
         assertThat(env.functions.redriveLag(env.stored())).isZero();
     }
 
-    private void appendAsAnEarlierRelease(StoredRecord letter) {
-        appendLetter(new NewRecord(
-                letter.timestampMs(),
-                letter.key(),
-                letter.value(),
-                letter.headers().stream()
+    private void appendAsAnEarlierRelease(StoredRecord deadLetter) {
+        appendDeadLetter(new NewRecord(
+                deadLetter.timestampMs(),
+                deadLetter.key(),
+                deadLetter.value(),
+                deadLetter.headers().stream()
                         .filter(header -> !header.name().endsWith("topic.id"))
                         .toList()));
     }
 
-    private void appendLetter(NewRecord letter) {
+    private void appendDeadLetter(NewRecord deadLetter) {
         value(TopicEnvironment.produce(
                 env.log.process(),
-                new TopicPartition(LETTERS, 0),
-                BatchWriter.plain(List.of(letter), Optional.empty())));
+                new TopicPartition(DEAD_LETTERS, 0),
+                BatchWriter.plain(List.of(deadLetter), Optional.empty())));
     }
 }

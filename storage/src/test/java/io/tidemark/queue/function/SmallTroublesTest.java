@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.function.FunctionEnvironment.Invocation;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.store.SeededTestRunner;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The limits and locks that are made for a crash must not hold up a queue after a smaller trouble. */
 @Exhaustive
 final class SmallTroublesTest {
-    private static final Answer NOT_FOUND = new Answer.Unavailable("HTTP status 404", false, Duration.ZERO, true);
+    private static final Response NOT_FOUND = new Response.Unavailable("HTTP status 404", false, Duration.ZERO, true);
 
     private final FunctionEnvironment env = new FunctionEnvironment(1);
 
@@ -76,9 +76,9 @@ final class SmallTroublesTest {
             assertThat(faulty.values()).as("call %d", number).containsExactly(List.of("a"), List.of("bad"));
             assertThat(faulty.calls).extracting(Invocation::deliveryCount).containsOnly(1);
             assertThat(faulty.status().lag()).as("call %d", number).isZero();
-            assertThat(faulty.letters())
+            assertThat(faulty.deadLetters())
                     .as("call %d", number)
-                    .extracting(letter -> header(letter, "message"))
+                    .extracting(deadLetter -> header(deadLetter, "message"))
                     .containsOnly("no price");
         }
     }
@@ -94,7 +94,7 @@ final class SmallTroublesTest {
 
         env.seconds(60);
 
-        assertThat(env.letters()).hasSize(1);
+        assertThat(env.deadLetters()).hasSize(1);
         assertThat(env.calls).hasSize(1);
     }
 
@@ -136,7 +136,7 @@ final class SmallTroublesTest {
                 .filter(index -> index % distance == 0 || index == 499)
                 .boxed()
                 .collect(Collectors.toSet());
-        env.answer(call -> env.calls.size() <= 4 ? new Answer.Failed(Optional.of(0), "bad", bad) : HANDLED);
+        env.answer(call -> env.calls.size() <= 4 ? new Response.Failed(Optional.of(0), "bad", bad) : HANDLED);
         env.append(0, jobs(3_000));
         env.setFunction(1, 500);
 
@@ -190,7 +190,7 @@ final class SmallTroublesTest {
         env.seconds(65);
         assertThat(env.status().lag()).isZero();
         assertThat(env.calls).extracting(Invocation::deliveryCount).containsOnly(1);
-        assertThat(env.letters()).isEmpty();
+        assertThat(env.deadLetters()).isEmpty();
     }
 
     @Test

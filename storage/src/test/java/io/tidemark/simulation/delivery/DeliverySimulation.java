@@ -166,9 +166,9 @@ final class DeliverySimulation {
 
     private Map<Integer, Set<Long>> dead() {
         Map<Integer, Set<Long>> offsets = new HashMap<>();
-        for (StoredRecord letter : read(new TopicPartition(DEAD, 0))) {
+        for (StoredRecord deadLetter : read(new TopicPartition(DEAD, 0))) {
             Map<String, String> headers = new HashMap<>();
-            letter.headers()
+            deadLetter.headers()
                     .forEach(header -> headers.put(
                             header.name(), header.value().orElseThrow().utf8()));
             offsets.computeIfAbsent(Integer.valueOf(headers.get("tidemark-partition")), _ -> new HashSet<>())

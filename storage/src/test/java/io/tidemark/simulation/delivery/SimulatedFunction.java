@@ -82,12 +82,12 @@ final class SimulatedFunction {
                 return process.callOutside(
                         new StoreCall(StoreCall.CallType.PUT_OBJECT, "function"), () -> handle(records));
             } catch (StoreUnavailableException e) {
-                return new SubscriberInvoker.Answer.Unavailable("lost", e.effect() == Effect.UNKNOWN);
+                return new SubscriberInvoker.Response.Unavailable("lost", e.effect() == Effect.UNKNOWN);
             }
         };
     }
 
-    SubscriberInvoker.Answer handle(List<DeliveredRecord> records) {
+    SubscriberInvoker.Response handle(List<DeliveredRecord> records) {
         int partition = records.get(0).source().partition();
         List<Long> offsets = records.stream().map(DeliveredRecord::sourceOffset).toList();
         assertThat(offsets).isSorted().doesNotHaveDuplicates();
@@ -98,10 +98,10 @@ final class SimulatedFunction {
         }
         history.add(new DeliveryOrSeek.Called(partition, offsets.get(0), Set.copyOf(offsets.subList(0, bad))));
         if (bad == records.size()) {
-            return new SubscriberInvoker.Answer.Handled();
+            return new SubscriberInvoker.Response.Handled();
         }
         boolean saysWhich = random.nextBoolean();
-        return new SubscriberInvoker.Answer.Failed(saysWhich ? Optional.of(bad) : Optional.empty(), "bad record");
+        return new SubscriberInvoker.Response.Failed(saysWhich ? Optional.of(bad) : Optional.empty(), "bad record");
     }
 
     private static boolean isPoison(DeliveredRecord delivered) {

@@ -41,7 +41,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
     private final Map<InEpoch, Set<Integer>> deliveryCounts = new HashMap<>();
     private final Map<InEpoch, Long> confirmedAtMs = new HashMap<>();
     private final Map<Position, String> needsNoRecord = new HashMap<>();
-    private final Set<Position> needsLetter = new HashSet<>();
+    private final Set<Position> needsDeadLetter = new HashSet<>();
     private final Map<String, Integer> events = new TreeMap<>();
     private Optional<FaultyProcess> writer = Optional.empty();
     private Optional<Long> seekTarget = Optional.empty();
@@ -298,7 +298,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
         if (now.isEmpty()) {
             boolean isAccepted = isWithWorker && worker.hasAsked(offset, Acknowledgement.Type.ACCEPT);
             if (old.mark().is(State.DEAD)) {
-                needsLetter.add(position);
+                needsDeadLetter.add(position);
             } else if (!isAccepted && (config.deadLetterTopic().isPresent() || !mayDie)) {
                 needsNoRecord.put(position, "it was finished, but the worker that held it has not accepted it");
             }
@@ -336,15 +336,15 @@ public final class QueueModel implements WatchedItemStore.Listener {
      *
      * @param records all that the queue can still deliver
      */
-    void checkAtTheEnd(Set<Position> records, Set<Position> letters) {
+    void checkAtTheEnd(Set<Position> records, Set<Position> deadLetters) {
         for (int partition = 0; partition < env.partitionCount(); partition++) {
             checkDrained(partition);
         }
         for (Position record : records) {
             require(!needsNoRecord.containsKey(record), record + " was lost: " + needsNoRecord.get(record));
-            require(!needsLetter.contains(record) || letters.contains(record), record + " has no dead letter");
+            require(!needsDeadLetter.contains(record) || deadLetters.contains(record), record + " has no dead letter");
         }
-        letters.forEach(letter -> count("dead letter"));
+        deadLetters.forEach(deadLetter -> count("dead letter"));
     }
 
     /** A partition that was added later has no share item of this queue until a worker goes there. */

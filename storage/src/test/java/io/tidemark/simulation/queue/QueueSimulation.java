@@ -41,7 +41,7 @@ public final class QueueSimulation {
     public static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
     public static final long LOCK_MS = 5_000;
 
-    private static final TopicPartition LETTERS = new TopicPartition(new TopicName("dlq.billing"), 0);
+    private static final TopicPartition DEAD_LETTERS = new TopicPartition(new TopicName("dlq.billing"), 0);
     private static final int[] PARTITIONS = {1, 1, 2, 6};
     private static final int RARE = 200;
     private static final int[] FAULTS_ONE_IN = {0, RARE, 50, 25};
@@ -174,7 +174,7 @@ public final class QueueSimulation {
         }
         actors.add(this::endWithoutLag);
         time.run(actors.stream().map(this::endingAllOnFailure).toList());
-        model.checkAtTheEnd(records(), letters());
+        model.checkAtTheEnd(records(), deadLetters());
         if (env.items().get(QueueBoard.key(env.topic().id(), QUEUE.group())).isPresent()) {
             model.count("board");
         }
@@ -225,19 +225,19 @@ public final class QueueSimulation {
         return records;
     }
 
-    private Set<Position> letters() {
-        Set<Position> letters = new HashSet<>();
-        for (StoredRecord letter : read(LETTERS, 0)) {
-            QueueModel.require(!hides(letter.value().orElseThrow().utf8()), "an aborted record became a dead letter");
+    private Set<Position> deadLetters() {
+        Set<Position> deadLetters = new HashSet<>();
+        for (StoredRecord deadLetter : read(DEAD_LETTERS, 0)) {
+            QueueModel.require(!hides(deadLetter.value().orElseThrow().utf8()), "an aborted record became a dead letter");
             Map<String, String> headers = new HashMap<>();
-            letter.headers()
+            deadLetter.headers()
                     .forEach(header -> headers.put(
                             header.name(), header.value().orElseThrow().utf8()));
-            letters.add(new Position(
+            deadLetters.add(new Position(
                     Integer.parseInt(headers.get("__dlq.errors.partition")),
                     Long.parseLong(headers.get("__dlq.errors.offset"))));
         }
-        return letters;
+        return deadLetters;
     }
 
     private List<StoredRecord> read(TopicPartition partition, long start) {

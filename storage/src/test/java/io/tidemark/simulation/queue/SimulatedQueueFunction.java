@@ -7,7 +7,7 @@ import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.delivery.SubscriberInvoker.Response;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.RecordLock;
@@ -147,13 +147,13 @@ final class SimulatedQueueFunction implements Runnable {
         }
     }
 
-    private Answer call(String function, List<DeliveredRecord> records, FaultyProcess process) {
+    private Response call(String function, List<DeliveredRecord> records, FaultyProcess process) {
         if (troubles.filter(Troubles::throttlesFunction).isPresent()) {
-            return new Answer.Unavailable("throttled", false);
+            return new Response.Unavailable("throttled", false);
         }
         if (isMishap()) {
             model.count("throttled function");
-            return new Answer.Unavailable("throttled", false, Duration.ZERO, /* mayTakeOthers= */ random.nextBoolean());
+            return new Response.Unavailable("throttled", false, Duration.ZERO, /* mayTakeOthers= */ random.nextBoolean());
         }
         List<Position> positions = records.stream()
                 .map(each -> new Position(each.source().partition(), each.sourceOffset()))
@@ -186,7 +186,7 @@ final class SimulatedQueueFunction implements Runnable {
         }
     }
 
-    private Answer handle(List<DeliveredRecord> records, FaultyProcess process) {
+    private Response handle(List<DeliveredRecord> records, FaultyProcess process) {
         int durationMs = random.nextInt(isMishap() ? MAX_HANG_MS : 1_000);
         if (nextCallHangs) {
             nextCallHangs = false;
@@ -219,10 +219,10 @@ final class SimulatedQueueFunction implements Runnable {
                     Optional.of(Set.of(records.get(i).sourceOffset()))));
         }
         if (failed.isEmpty()) {
-            return new Answer.Handled();
+            return new Response.Handled();
         }
         model.count(List.of("failed call", "named record", "others handled").get(style));
-        return new Answer.Failed(
+        return new Response.Failed(
                 style > 0 ? Optional.of(failed.first()) : Optional.empty(), "failed", style == 2 ? failed : Set.of());
     }
 

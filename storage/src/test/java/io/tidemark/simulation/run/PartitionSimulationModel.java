@@ -90,15 +90,15 @@ final class PartitionSimulationModel {
      * Saves a lookup's result, to check it when the simulation ends. The log can change during a lookup. So the result
      * must be correct for at least one state that the log had during the lookup.
      *
-     * @param question describes the lookup in the failure message
+     * @param query describes the lookup in the failure message
      * @param startMark the value that {@link #mark} returned just before the lookup
      * @param answer the result that Tidemark returned
      * @param scan computes the correct result for one state of the log, by reading all its records
      */
-    void claimScan(String question, int startMark, Object answer, Function<LogBounds, Object> scan) {
+    void claimScan(String query, int startMark, Object answer, Function<LogBounds, Object> scan) {
         List<LogBounds> during = during(startMark);
         claim(() -> assertThat(during.stream().map(scan))
-                .as("%s at %s", question, during)
+                .as("%s at %s", query, during)
                 .contains(answer));
     }
 

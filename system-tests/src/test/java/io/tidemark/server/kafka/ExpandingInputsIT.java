@@ -326,7 +326,7 @@ final class ExpandingInputsIT {
         start(SMALL_HEAP);
         create("t", 1, 32, LARGE_BATCHES);
         append("t", 32, 1, plain(4_000_000));
-        // The steps do not answer a lookup of the largest timestamp, so it reads the batches.
+        // The in-memory time index does not answer a lookup of the largest timestamp, so it reads the batches.
         ListOffsetsRequestData lookup = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsTopic()

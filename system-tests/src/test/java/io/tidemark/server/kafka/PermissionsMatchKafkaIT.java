@@ -43,8 +43,8 @@ final class PermissionsMatchKafkaIT {
     @TempDir
     static Path directory;
 
-    /** The name of the user for each set of rights. */
-    private static final Map<Rights, String> USERS = new LinkedHashMap<>();
+    /** The name of the user for each set of permissions. */
+    private static final Map<PermissionSet, String> USERS = new LinkedHashMap<>();
 
     private static final List<RawClient> CONNECTIONS = new ArrayList<>();
 
@@ -54,14 +54,14 @@ final class PermissionsMatchKafkaIT {
     private static Cluster kafka;
 
     /** @param denied the user may do everything else with this resource, so no other operation can stand in */
-    private record Rights(List<Need> allowed, Optional<Need> denied) {
-        static List<Rights> incomplete(Case request) {
+    private record PermissionSet(List<Need> allowed, Optional<Need> denied) {
+        static List<PermissionSet> incomplete(Case request) {
             if (request.api() == ApiKeys.WRITE_TXN_MARKERS) {
                 // Here one operation on the cluster does stand in for another.
-                return List.of(new Rights(List.of(), Optional.empty()));
+                return List.of(new PermissionSet(List.of(), Optional.empty()));
             }
             return request.needs().stream()
-                    .map(need -> new Rights(
+                    .map(need -> new PermissionSet(
                             request.needs().stream()
                                     .filter(other -> !other.equals(need))
                                     .toList(),
@@ -69,8 +69,8 @@ final class PermissionsMatchKafkaIT {
                     .toList();
         }
 
-        static Rights complete(Case request) {
-            return new Rights(request.needs(), Optional.empty());
+        static PermissionSet complete(Case request) {
+            return new PermissionSet(request.needs(), Optional.empty());
         }
 
         Stream<AclBinding> acls(String user) {
@@ -97,8 +97,8 @@ final class PermissionsMatchKafkaIT {
             return new Cluster(login, data, new PermissionCases(data).all(), new HashMap<>());
         }
 
-        AbstractResponse call(int index, Rights rights, int version) throws IOException {
-            String user = Objects.requireNonNull(USERS.get(rights));
+        AbstractResponse call(int index, PermissionSet permissions, int version) throws IOException {
+            String user = Objects.requireNonNull(USERS.get(permissions));
             RawClient client = clients.get(user);
             if (client == null) {
                 client = login.as(user);
@@ -115,8 +115,8 @@ final class PermissionsMatchKafkaIT {
         server = SecureServer.start(directory);
         ours = Cluster.fill(user -> RawClient.loggedIn(server, user));
         for (Case each : ours.cases()) {
-            Stream.concat(Rights.incomplete(each).stream(), Stream.of(Rights.complete(each)))
-                    .forEach(rights -> USERS.putIfAbsent(rights, "user" + USERS.size()));
+            Stream.concat(PermissionSet.incomplete(each).stream(), Stream.of(PermissionSet.complete(each)))
+                    .forEach(permissions -> USERS.putIfAbsent(permissions, "user" + USERS.size()));
         }
         for (String user : USERS.values()) {
             server.addUser(user);
@@ -168,29 +168,29 @@ final class PermissionsMatchKafkaIT {
         kafka.data().keepMemberAlive();
 
         List<String> denied = new ArrayList<>();
-        for (Rights rights : Rights.incomplete(request)) {
-            sameAnswer(index, rights, request.firstVersion());
-            denied.add(sameAnswer(index, rights, request.lastVersion()));
+        for (PermissionSet permissions : PermissionSet.incomplete(request)) {
+            sameAnswer(index, permissions, request.firstVersion());
+            denied.add(sameAnswer(index, permissions, request.lastVersion()));
         }
-        String allowed = sameAnswer(index, Rights.complete(request), request.lastVersion());
+        String allowed = sameAnswer(index, PermissionSet.complete(request), request.lastVersion());
 
         assertThat(denied).as("%s needs each of its permissions", request).doesNotContain(allowed);
     }
 
-    private static String sameAnswer(int index, Rights rights, int version) throws IOException {
-        String answer = Answers.outline(ours.call(index, rights, version), version);
-        AbstractResponse expected = kafka.call(index, rights, version);
+    private static String sameAnswer(int index, PermissionSet permissions, int version) throws IOException {
+        String answer = KafkaResponses.outline(ours.call(index, permissions, version), version);
+        AbstractResponse expected = kafka.call(index, permissions, version);
         // A broker finishes some changes after it has answered.
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (!Answers.outline(expected, version).equals(answer)
-                && Answers.errors(expected, version).stream()
+        while (!KafkaResponses.outline(expected, version).equals(answer)
+                && KafkaResponses.errors(expected, version).stream()
                         .anyMatch(error -> error.exception() instanceof RetriableException)) {
             ProtectedResources.pause(end, answer + " in place of " + expected);
-            expected = kafka.call(index, rights, version);
+            expected = kafka.call(index, permissions, version);
         }
         assertThat(answer)
-                .as("%s with %s", ours.cases().get(index), rights)
-                .isEqualTo(Answers.outline(expected, version));
+                .as("%s with %s", ours.cases().get(index), permissions)
+                .isEqualTo(KafkaResponses.outline(expected, version));
         return answer;
     }
 }

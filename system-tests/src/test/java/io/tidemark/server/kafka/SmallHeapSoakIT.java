@@ -266,7 +266,7 @@ final class SmallHeapSoakIT {
         return new ProduceRequest(request, (short) 9);
     }
 
-    /** Leaves out the steps, which stay as long as their records. */
+    /** Leaves out the entries of the in-memory time index, which stay as long as their records. */
     private Map<String, Double> usedBytes(URI url) {
         return Pattern.compile("(?m)^tidemark_memory_used_bytes\\{pool=\"(\\w+)\"} (.*)$")
                 .matcher(get(url, "/metrics").body())

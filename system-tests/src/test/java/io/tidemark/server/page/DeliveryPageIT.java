@@ -39,7 +39,7 @@ class DeliveryPageIT extends PageWithLogins {
     private String topic;
     private String path;
     private String view;
-    private String letters;
+    private String deadLetters;
 
     @BeforeEach
     void startFunction() throws IOException {
@@ -52,7 +52,7 @@ class DeliveryPageIT extends PageWithLogins {
         topic = newTopic("sales", 1);
         path = "topics/" + topic + "/subscriptions/mailer";
         view = "subscriptions/" + topic + "/mailer";
-        letters = topic + ".mailer.dead";
+        deadLetters = topic + ".mailer.dead";
         deleteAfterwards(path);
     }
 
@@ -110,11 +110,11 @@ class DeliveryPageIT extends PageWithLogins {
 
         open(ADMIN, "subscriptions");
         assertThat(user.sees("main", "mailer " + topic + " active")).doesNotContain("redrive");
-        browser.run("location.hash = '/subscriptions/" + letters + "/redrive'");
+        browser.run("location.hash = '/subscriptions/" + deadLetters + "/redrive'");
 
         user.sees("main", "Redrive finished");
         assertThat(browser.text("h1")).endsWith("mailer");
-        assertThat(admin.send("DELETE", "topics/" + letters + "/subscriptions/redrive", "")
+        assertThat(admin.send("DELETE", "topics/" + deadLetters + "/subscriptions/redrive", "")
                         .statusCode())
                 .isEqualTo(400);
         assertThat(admin.json("POST", path + ":redrive", "{}").path("warning").asText())
@@ -310,24 +310,24 @@ class DeliveryPageIT extends PageWithLogins {
         subscribe();
         admin.json("POST", path + ":redrive", "{}");
 
-        String question = askToDelete(letters);
+        String question = askToDelete(deadLetters);
 
         assertThat(question)
                 .contains("dead-letter topic of: the subscription mailer of the topic " + topic)
                 .doesNotContain("subscription redrive", "redrive.dead");
         user.looksAt("delete-dead-letters");
-        user.fill("Type its name", letters);
+        user.fill("Type its name", deadLetters);
         user.confirm("Delete");
-        assertThat(askToDelete(topic)).contains("the subscription mailer").doesNotContain(letters);
+        assertThat(askToDelete(topic)).contains("the subscription mailer").doesNotContain(deadLetters);
     }
 
     @Test
     void deletionOfADeadLetterTopicNamesItsQueue() {
-        String queueLetters = "dlq." + topic;
-        admin.json("POST", "topics", "{'topic_name':'" + queueLetters + "'}");
+        String queueDeadLetters = "dlq." + topic;
+        admin.json("POST", "topics", "{'topic_name':'" + queueDeadLetters + "'}");
         admin.json("PUT", "topics/" + topic + "/queues/" + topic, "{}");
 
-        assertThat(askToDelete(queueLetters))
+        assertThat(askToDelete(queueDeadLetters))
                 .contains("dead-letter topic of: the queue " + topic + " of the topic " + topic);
     }
 

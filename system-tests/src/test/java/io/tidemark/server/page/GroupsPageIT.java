@@ -157,7 +157,7 @@ class GroupsPageIT extends PageWithLogins {
 
     @ParameterizedTest
     @CsvSource({"DESCRIBE, READ", "READ, DESCRIBE"})
-    void userWithoutBothRightsGetsNoReset(AclOperation onGroup, AclOperation onTopic) {
+    void userWithoutBothPermissionsGetsNoReset(AclOperation onGroup, AclOperation onTopic) {
         String name = userWho(ResourceType.GROUP, group, onGroup);
         secure.allow(name, onTopic, ResourceType.TOPIC, topic);
 

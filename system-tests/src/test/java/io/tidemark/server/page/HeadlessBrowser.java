@@ -41,14 +41,14 @@ final class HeadlessBrowser implements AutoCloseable {
 
     private final Process process;
     private final WebSocket socket;
-    private final Answers answers;
+    private final Responses answers;
     private final AtomicInteger lastId = new AtomicInteger();
     private Optional<String> session = Optional.empty();
     private Optional<String> tab = Optional.empty();
     private Optional<String> context = Optional.empty();
 
     /** Receives DevTools messages, and matches responses to requests by id. */
-    private static final class Answers implements WebSocket.Listener {
+    private static final class Responses implements WebSocket.Listener {
         private final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
         private final BlockingQueue<String> exceptions = new LinkedBlockingQueue<>();
         private final StringBuilder message = new StringBuilder();
@@ -84,7 +84,7 @@ final class HeadlessBrowser implements AutoCloseable {
 
     private HeadlessBrowser(Process process, URI url) {
         this.process = process;
-        this.answers = new Answers();
+        this.answers = new Responses();
         this.socket = HttpClient.newHttpClient()
                 .newWebSocketBuilder()
                 .buildAsync(url, answers)

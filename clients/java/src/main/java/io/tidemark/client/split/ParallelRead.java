@@ -17,7 +17,7 @@ import java.util.function.Function;
  * <p>No thread waits for the caller. So a read that is left without {@link #close} ends by itself.
  */
 final class ParallelRead {
-    /** The caller gets a page at least this often, so that it can show the progress and save its place. */
+    /** The caller gets a page at least this often, so that it can show the progress and save its position. */
     private static final long PAGE_WAIT_MS = 250;
 
     private final Function<Request, Page> route;

@@ -46,7 +46,7 @@ final class RequestPace {
         return (int) width;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return running < width();
     }
 

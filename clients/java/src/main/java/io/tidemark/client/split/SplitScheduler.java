@@ -188,7 +188,7 @@ public final class SplitScheduler {
                 now.doneBytes,
                 newestPlan.isEmpty() ? 0 : now.cutBytes + now.uncutBytes,
                 newestPlan
-                        .filter(plan -> !pace.hasRoom()
+                        .filter(plan -> !pace.hasCapacity()
                                 && pace.width() == plan.maxParallel().orElse(0))
                         .flatMap(ReadProgress::maxParallelSetting));
     }
@@ -205,7 +205,7 @@ public final class SplitScheduler {
 
     /** Returns a request that starts now. The caller must report its end. */
     public Optional<Call> start(long nowMs) {
-        if (!pace.hasRoom() || nowMs < pace.nextStartMs()) {
+        if (!pace.hasCapacity() || nowMs < pace.nextStartMs()) {
             return Optional.empty();
         }
         Survey now = new Survey();

@@ -29,7 +29,7 @@ sealed interface MergedCell {
     }
 
     /** Adds the cell of one page's row. */
-    void add(JsonNode cell, MergeLimits limits);
+    void add(JsonNode cell, StatsLimits limits);
 
     /** Returns whether no record has given it a value. */
     boolean isEmpty();
@@ -38,7 +38,7 @@ sealed interface MergedCell {
         long count;
 
         @Override
-        public void add(JsonNode cell, MergeLimits limits) {
+        public void add(JsonNode cell, StatsLimits limits) {
             count += cell.asLong();
         }
 
@@ -57,7 +57,7 @@ sealed interface MergedCell {
         }
 
         @Override
-        public void add(JsonNode cell, MergeLimits limits) {
+        public void add(JsonNode cell, StatsLimits limits) {
             if (!cell.isNull()) {
                 BigDecimal more = new BigDecimal(cell.asText());
                 number = number == null ? more : merge.apply(number, more);
@@ -88,7 +88,7 @@ sealed interface MergedCell {
         private record Position(long timeMs, int partition, long offset) {}
 
         @Override
-        public void add(JsonNode cell, MergeLimits limits) {
+        public void add(JsonNode cell, StatsLimits limits) {
             Position other = new Position(
                     cell.get(0).asLong(), cell.get(1).asInt(), cell.get(2).asLong());
             if (position == null || ORDER.compare(other, position) > 0) {
@@ -113,7 +113,7 @@ sealed interface MergedCell {
         private @Nullable List<Map.Entry<BigDecimal, Long>> ascending;
 
         @Override
-        public void add(JsonNode cell, MergeLimits limits) {
+        public void add(JsonNode cell, StatsLimits limits) {
             for (int i = 0; i < cell.size(); i += 2) {
                 String number = cell.get(i).asText();
                 long count = cell.get(i + 1).asLong();
@@ -155,7 +155,7 @@ sealed interface MergedCell {
         final Set<String> names = new HashSet<>();
 
         @Override
-        public void add(JsonNode cell, MergeLimits limits) {
+        public void add(JsonNode cell, StatsLimits limits) {
             for (JsonNode name : cell) {
                 boolean isNew = names.add(name.asText());
                 if (isNew) {

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** Merges the rows of all pages into groups, in any order. Used by one thread at a time. */
 final class RowMerge {
     private final RowLayout layout;
-    private final MergeLimits limits;
+    private final StatsLimits limits;
     private final Map<GroupKey, MergedGroup> groups = new HashMap<>();
 
     /** A query without time buckets and group keys always has one group, even if no record matches. */
-    RowMerge(RowLayout layout, MergeLimits limits) {
+    RowMerge(RowLayout layout, StatsLimits limits) {
         this.layout = layout;
         this.limits = limits;
         if (!layout.hasTime() && layout.groupBy().isEmpty()) {

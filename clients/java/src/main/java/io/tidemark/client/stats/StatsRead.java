@@ -36,7 +36,7 @@ public final class StatsRead {
 
     /** Implemented by the client and the CLI, whose messages name different options. Any thread can call it. */
     public interface Caller {
-        RuntimeException overLimit(MergeLimits.Excess excess);
+        RuntimeException overLimit(StatsLimits.Excess excess);
 
         void lost(int partition, long fromOffset, long toOffset, String reason);
 
@@ -60,7 +60,7 @@ public final class StatsRead {
         this.request = query.deepCopy();
         request.withArray("/stats/results");
         RowLayout layout = new RowLayout(request.path("stats"));
-        this.merge = new RowMerge(layout, new MergeLimits(maxGroups, layout, caller::overLimit));
+        this.merge = new RowMerge(layout, new StatsLimits(maxGroups, layout, caller::overLimit));
     }
 
     /** @param forChain fetches the pages after the first */

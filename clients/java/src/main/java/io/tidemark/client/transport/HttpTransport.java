@@ -88,7 +88,7 @@ public final class HttpTransport implements AutoCloseable {
 
     /** @param blamesClock whether AWS would refuse a signature, because the clock of this machine is wrong */
     @SuppressWarnings("ArrayRecordComponent") // a page of records is too large to copy
-    public record Answer(int status, byte[] body, Optional<String> user, Duration retryAfter, boolean blamesClock) {
+    public record Response(int status, byte[] body, Optional<String> user, Duration retryAfter, boolean blamesClock) {
         public boolean isSuccess() {
             return status / 100 == 2;
         }
@@ -169,7 +169,7 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     /** @throws ConnectException for each reason that there is no connection, unless TLS is the reason */
-    Answer send(
+    Response send(
             String method,
             URI uri,
             Map<String, String> headers,
@@ -192,7 +192,7 @@ public final class HttpTransport implements AutoCloseable {
                 answered.complete(true);
                 Optional<String> seconds = header(response, "Retry-After").filter(text -> text.matches("\\d{1,6}"));
                 byte[] content = read(response.getEntity());
-                return new Answer(
+                return new Response(
                         response.getCode(),
                         content,
                         header(response, "Tidemark-User"),

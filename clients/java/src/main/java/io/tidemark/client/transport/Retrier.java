@@ -1,6 +1,6 @@
 package io.tidemark.client.transport;
 
-import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.HttpTransport.Response;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -67,7 +67,7 @@ public final class Retrier {
      * @param mayHaveApplied whether any attempt of a failed request may have had an effect
      */
     public record Outcome(
-            Optional<Answer> answer, Optional<Exception> problem, boolean isTemporary, boolean mayHaveApplied) {}
+            Optional<Response> response, Optional<Exception> problem, boolean isTemporary, boolean mayHaveApplied) {}
 
     public Retrier(HttpTransport http, Credentials credentials, Patience patience) {
         this.http = http;
@@ -94,11 +94,11 @@ public final class Retrier {
 
     /** Ends after the time, and also if the thread is interrupted. */
     public Outcome send(Request request, Duration time) {
-        return send(request, time, answer -> false);
+        return send(request, time, response -> false);
     }
 
     /** @param isLast whether to return this answer, although its status is temporary */
-    public Outcome send(Request request, Duration time, Predicate<Answer> isLast) {
+    public Outcome send(Request request, Duration time, Predicate<Response> isLast) {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean mayHaveApplied = false;
         boolean hasRenewed = false;
@@ -108,16 +108,16 @@ public final class Retrier {
             // A token can expire on its way, and its function then gives a new one.
             if (!hasRenewed
                     && credentials.canRenew()
-                    && last.answer().filter(answer -> answer.status() == 401).isPresent()) {
+                    && last.response().filter(response -> response.status() == 401).isPresent()) {
                 hasRenewed = true;
                 continue;
             }
             long pauseNanos = pause(attempt)
-                    .plus(last.answer().map(Answer::retryAfter).orElse(Duration.ZERO))
+                    .plus(last.response().map(Response::retryAfter).orElse(Duration.ZERO))
                     .toNanos();
             if (last.isTemporary()
                     && request.isWanted()
-                    && last.answer().filter(isLast).isEmpty()
+                    && last.response().filter(isLast).isEmpty()
                     && (request.isRepeatable() || !mayHaveApplied)
                     && attempt < (hasAnswered ? patience.attempts() : patience.attemptsBeforeContact())
                     && pauseNanos < endNanos - System.nanoTime()) {
@@ -126,7 +126,7 @@ public final class Retrier {
                     continue;
                 }
             }
-            return new Outcome(last.answer(), last.problem(), last.isTemporary(), mayHaveApplied);
+            return new Outcome(last.response(), last.problem(), last.isTemporary(), mayHaveApplied);
         }
     }
 
@@ -147,12 +147,12 @@ public final class Retrier {
         headers.putAll(login);
         try {
             Duration limit = time.compareTo(patience.attemptTime()) < 0 ? time : patience.attemptTime();
-            Answer answer =
+            Response response =
                     http.send(request.method(), request.uri(), headers, request.body(), limit, request.isAbandoned());
             hasAnswered = true;
-            return answer.isSuccess()
-                    ? new Outcome(Optional.of(answer), Optional.empty(), false, false)
-                    : refused(request, answer, login);
+            return response.isSuccess()
+                    ? new Outcome(Optional.of(response), Optional.empty(), false, false)
+                    : refused(request, response, login);
         } catch (IOException e) {
             boolean isHandshake = e instanceof SSLException && !hasAnswered;
             return new Outcome(
@@ -160,28 +160,28 @@ public final class Retrier {
         }
     }
 
-    private Outcome refused(Request request, Answer answer, Map<String, String> login) {
+    private Outcome refused(Request request, Response response, Map<String, String> login) {
         // A gateway can repeat the request's headers in its message.
-        String text = new String(answer.body(), StandardCharsets.UTF_8);
+        String text = new String(response.body(), StandardCharsets.UTF_8);
         for (String name : Set.of("Authorization", "X-Amz-Security-Token")) {
             String secret = login.get(name);
             if (secret != null) {
                 text = text.replace(secret.substring(secret.lastIndexOf(' ') + 1), "…");
             }
         }
-        int status = answer.status();
+        int status = response.status();
         boolean isOwn = text.contains("\"error_code\"");
         // An API of release 0.12.0 can store a part of a request with an idempotency key, and then respond with 503.
         boolean mayBePartial =
                 request.isRepeatable() && !NOTHING_STORED.matcher(text).find();
         // A gateway also answers 503 when it stops waiting for a function that goes on.
         return new Outcome(
-                Optional.of(new Answer(
+                Optional.of(new Response(
                         status,
                         text.getBytes(StandardCharsets.UTF_8),
-                        answer.user(),
-                        answer.retryAfter(),
-                        answer.blamesClock())),
+                        response.user(),
+                        response.retryAfter(),
+                        response.blamesClock())),
                 Optional.empty(),
                 TEMPORARY.contains(status) || (status == 500 && !isOwn && patience.repeatsCrashes()),
                 status >= 500 && (status != 503 || !isOwn || mayBePartial));

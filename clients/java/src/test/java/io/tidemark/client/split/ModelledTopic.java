@@ -120,13 +120,13 @@ final class ModelledTopic {
         long open =
                 IntStream.range(0, ends.length).filter(i -> next[i] < ends[i]).count();
         long spare = request.limit() % open;
-        int room = request.limit();
+        int capacity = request.limit();
         for (int partition = 0; partition < ends.length; partition++) {
             if (next[partition] < ends[partition]) {
                 int before = splits.size();
-                long share = mixes ? request.limit() / open + (spare-- > 0 ? 1 : 0) : room;
+                long share = mixes ? request.limit() / open + (spare-- > 0 ? 1 : 0) : capacity;
                 next[partition] = cut(partition, next[partition], ends[partition], share, request, splits);
-                room = Math.max(0, room - (splits.size() - before));
+                capacity = Math.max(0, capacity - (splits.size() - before));
             }
         }
         ObjectNode plan = fields(Arrays.equals(next, ends) ? "" : token(next));

@@ -105,7 +105,7 @@ final class GroupOffsetRequestHandlers {
                 int index = partition.partitionIndex();
                 if (!topic.value().hasPartition(index)) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                } else if (!memory.hasRoomFor(group, valid.name(), index, partition.committedMetadata())) {
+                } else if (!memory.hasCapacityFor(group, valid.name(), index, partition.committedMetadata())) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
                     size.add(valid.name(), partition.committedMetadata());

@@ -41,7 +41,7 @@ final class OffsetMemory {
     }
 
     /** Returns whether an offset may be committed. One that needs no more memory than the one it replaces always may. */
-    synchronized boolean hasRoomFor(String group, String topic, int partition, @Nullable String metadata) {
+    synchronized boolean hasCapacityFor(String group, String topic, int partition, @Nullable String metadata) {
         if (budget.freeBytes() > 0 || size(group, metadata) <= sizes.getOrDefault(hash(group, topic, partition), 0)) {
             return true;
         }
@@ -57,7 +57,7 @@ final class OffsetMemory {
     }
 
     /** Returns whether a transaction may add offsets. If the memory is full, only a few may be open at a time. */
-    synchronized boolean hasRoomForPending() {
+    synchronized boolean hasCapacityForPending() {
         return budget.freeBytes() > 0
                 || pendingSizes.values().stream().mapToLong(Long::longValue).sum() < budget.limitBytes() / 32;
     }

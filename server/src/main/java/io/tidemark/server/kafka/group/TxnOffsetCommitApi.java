@@ -98,7 +98,7 @@ public final class TxnOffsetCommitApi {
         String group = request.data().groupId();
         OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
         OffsetCommitSize size = new OffsetCommitSize(group);
-        boolean hasRoom = memory.hasRoomForPending();
+        boolean hasCapacity = memory.hasCapacityForPending();
         List<TxnOffsetCommitRequestTopic> accepted = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
@@ -130,7 +130,7 @@ public final class TxnOffsetCommitApi {
                 int index = partition.partitionIndex();
                 if (!topic.hasPartition(index)) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                } else if (!hasRoom || !memory.hasRoomFor(group, valid.name(), index, partition.committedMetadata())) {
+                } else if (!hasCapacity || !memory.hasCapacityFor(group, valid.name(), index, partition.committedMetadata())) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
                     size.add(valid.name(), partition.committedMetadata());

@@ -42,7 +42,7 @@ public final class ClientPattern {
     public Predicate<String> compile() {
         checkBudget();
         if (sizeBytes() > SMALL_BYTES) {
-            CpuBudget.requirePlace();
+            CpuBudget.requirePermit();
         }
         Pattern compiled = Pattern.compile(text);
         return name -> {

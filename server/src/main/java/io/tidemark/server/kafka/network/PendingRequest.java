@@ -33,11 +33,11 @@ final class PendingRequest {
     private final Closeable memory;
     private final RequestThrottle throttle = new RequestThrottle();
     private Optional<ApiException> refusal = Optional.empty();
-    private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
+    private final CompletableFuture<SerializedResponse> response = new CompletableFuture<>();
     private volatile boolean isReleased;
 
     /** @param bytes the serialized response; empty if the client does not want one */
-    private record WrittenAnswer(Optional<Send> bytes, Runnable afterSend) {}
+    private record SerializedResponse(Optional<Send> bytes, Runnable afterSend) {}
 
     /**
      * @param responses counts the response until it is sent
@@ -80,7 +80,7 @@ final class PendingRequest {
      * @param whenDone called on any thread when the response is ready or has failed
      */
     void start(RequestHandlerRegistry served, Runnable whenDone) {
-        CompletableFuture<WrittenAnswer> _ = handle(served)
+        CompletableFuture<SerializedResponse> _ = handle(served)
                 .exceptionallyCompose(failure -> againInTurn(served, failure))
                 .thenApply(this::reserveMemory)
                 .exceptionally(this::error)
@@ -88,9 +88,9 @@ final class PendingRequest {
                 .whenComplete((written, failure) -> {
                     size.release();
                     if (failure == null) {
-                        answer.complete(written);
+                        response.complete(written);
                     } else {
-                        answer.completeExceptionally(failure);
+                        response.completeExceptionally(failure);
                     }
                     whenDone.run();
                 });
@@ -98,7 +98,7 @@ final class PendingRequest {
 
     /** Returns a future that completes when the response is ready or has failed. It never fails itself. */
     CompletableFuture<Void> done() {
-        return answer.handle((written, failure) -> null);
+        return response.handle((written, failure) -> null);
     }
 
     private CompletableFuture<KafkaReply> handle(RequestHandlerRegistry served) {
@@ -177,13 +177,13 @@ final class PendingRequest {
                 .orElseThrow(() -> error);
     }
 
-    private WrittenAnswer write(KafkaReply reply) {
+    private SerializedResponse write(KafkaReply reply) {
         try {
             // The response may already ask for a longer pause, until the next flush.
             reply.response()
                     .filter(response -> throttle.timeMs() > 0 && throttle.timeMs() > response.throttleTimeMs())
                     .ifPresent(response -> response.maybeSetThrottleTimeMs(throttle.timeMs()));
-            return new WrittenAnswer(reply.response().map(context::buildResponseSend), reply.afterSend());
+            return new SerializedResponse(reply.response().map(context::buildResponseSend), reply.afterSend());
         } catch (RuntimeException | Error e) {
             reply.afterSend().run();
             throw e;
@@ -191,7 +191,7 @@ final class PendingRequest {
     }
 
     boolean isDone() {
-        return answer.isDone();
+        return response.isDone();
     }
 
     /**
@@ -201,7 +201,7 @@ final class PendingRequest {
      */
     Optional<Send> bytes() throws IOException {
         try {
-            return answer.join().bytes();
+            return response.join().bytes();
         } catch (CompletionException e) {
             // The access log has reported a denial, with its limit on lines. A failed store call is logged too.
             if (!(e.getCause() instanceof AuthorizationException || e.getCause() instanceof NetworkException)) {
@@ -214,7 +214,7 @@ final class PendingRequest {
     /** Releases the request and response buffers as soon as the response is ready or has failed. */
     void release() {
         isReleased = true;
-        CompletableFuture<WrittenAnswer> _ = answer.whenComplete((written, failure) -> {
+        CompletableFuture<SerializedResponse> _ = response.whenComplete((written, failure) -> {
             try {
                 if (written != null) {
                     written.afterSend().run();

@@ -45,19 +45,19 @@ final class ResponseMemory {
 
     /** Takes bytes for a large response, if they fit into the half for those. */
     synchronized boolean tryReserveLarge(long bytes) {
-        boolean fits = hasRoomForLarge(bytes);
+        boolean fits = hasCapacityForLarge(bytes);
         if (fits) {
             budget.add(bytes);
         }
         return fits;
     }
 
-    private boolean hasRoomForLarge(long bytes) {
+    private boolean hasCapacityForLarge(long bytes) {
         return budget.usedBytes() + bytes <= budget.limitBytes() / 2;
     }
 
     synchronized boolean tryTakeTurn(ApiKeys type) {
-        if (!hasRoomForLarge(0) || waiting.stream().anyMatch(next -> next.type() == type)) {
+        if (!hasCapacityForLarge(0) || waiting.stream().anyMatch(next -> next.type() == type)) {
             return false;
         }
         return taken.add(type);
@@ -88,7 +88,7 @@ final class ResponseMemory {
     private void giveTurns() {
         List<Waiting> given = new ArrayList<>();
         synchronized (this) {
-            for (Iterator<Waiting> queue = waiting.iterator(); queue.hasNext() && hasRoomForLarge(0); ) {
+            for (Iterator<Waiting> queue = waiting.iterator(); queue.hasNext() && hasCapacityForLarge(0); ) {
                 Waiting next = queue.next();
                 if (taken.add(next.type())) {
                     queue.remove();

@@ -17,7 +17,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 /** The TLS of Kafka's port, with the server's current certificate. Thread-safe. */
 public final class TlsPort {
     private final Security security;
-    private final ServerTrust trust;
+    private final InterServerTrust trust;
     private final LoginTurns turns = new LoginTurns();
     private volatile Presented presented;
 
@@ -37,12 +37,12 @@ public final class TlsPort {
     public TlsPort(Security security) {
         this.security = security;
         this.presented = Presented.of(security.certificate().current());
-        this.trust = new ServerTrust(() -> presented.certificate());
+        this.trust = new InterServerTrust(() -> presented.certificate());
         security.certificate().onChange(next -> presented = Presented.of(next));
         security.users().trustServers(trust::credential);
     }
 
-    public ServerTrust trust() {
+    public InterServerTrust trust() {
         return trust;
     }
 

@@ -68,7 +68,7 @@ final class FetchMemoryLimiter {
         private final List<Runnable> releaseActions = new ArrayList<>();
         private long reservedBytes;
         private long allocatedBytes;
-        private boolean lacksRoom;
+        private boolean lacksCapacity;
 
         private Reservation(long bytes) {
             this.reservedBytes = bytes;
@@ -79,8 +79,8 @@ final class FetchMemoryLimiter {
         }
 
         /** Returns whether {@link #allocateForRead} had no memory for a batch. */
-        synchronized boolean lacksRoom() {
-            return lacksRoom;
+        synchronized boolean lacksCapacity() {
+            return lacksCapacity;
         }
 
         /** Grows or shrinks this reservation to the total size of the pooled buffers that it has allocated. */
@@ -111,7 +111,7 @@ final class FetchMemoryLimiter {
         private boolean growTo(int sizeBytes) {
             if (sizeBytes > reservedBytes) {
                 if (!tryAdd(sizeBytes - reservedBytes)) {
-                    lacksRoom = true;
+                    lacksCapacity = true;
                     return false;
                 }
                 reservedBytes = sizeBytes;

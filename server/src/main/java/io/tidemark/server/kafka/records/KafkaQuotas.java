@@ -85,7 +85,7 @@ public record KafkaQuotas(ClientQuotas quotas) {
                 // The quota may have been raised.
                 return handler.handle(request, source).thenCombine(quotas.whenCurrent(), (reply, done) -> reply);
             }
-            data.setMaxBytes(atMost(data.maxBytes(), counter.get().roomBytes()));
+            data.setMaxBytes(atMost(data.maxBytes(), counter.get().freeBytes()));
         }
         return handler.handle(request, source)
                 .thenCompose(reply -> reply.response()

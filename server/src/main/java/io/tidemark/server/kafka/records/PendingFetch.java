@@ -154,7 +154,7 @@ final class PendingFetch {
 
     private void answerOrWait(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         long leftNanos = endNanos - environment.nanoTime();
-        if (leftNanos > 0 && reserved.lacksRoom() && sizeBytes(answers) == 0 && !hasError(answers)) {
+        if (leftNanos > 0 && reserved.lacksCapacity() && sizeBytes(answers) == 0 && !hasError(answers)) {
             reserved.release();
             workers.schedule(Duration.ofNanos(Math.min(leftNanos, MEMORY_PAUSE.toNanos())), this::run);
             return;

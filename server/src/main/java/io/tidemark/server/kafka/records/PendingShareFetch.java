@@ -194,7 +194,7 @@ final class PendingShareFetch {
             }
             reserved.release();
             roundsInVain = candidates.isEmpty() || hasPassedOffsets ? 0 : roundsInVain + 1;
-            await(leftNanos, !mayAcquire || reserved.lacksRoom() || roundsInVain >= MAX_ROUNDS_IN_VAIN);
+            await(leftNanos, !mayAcquire || reserved.lacksCapacity() || roundsInVain >= MAX_ROUNDS_IN_VAIN);
         } catch (RuntimeException | Error e) {
             reserved.release();
             throw e;

@@ -39,7 +39,7 @@ final class SessionLocks {
                         .removeIf(old -> old.lock().last() >= lock.first());
                 locks.put(lock.first(), new Held(lock, new BitSet(), endNanos));
             }
-            find(lock).orElseThrow().open().set(place(lock, range.first()), place(lock, range.last()) + 1);
+            find(lock).orElseThrow().open().set(position(lock, range.first()), position(lock, range.last()) + 1);
         }
     }
 
@@ -48,7 +48,7 @@ final class SessionLocks {
                 .filter(held -> held.lock().equals(lock));
     }
 
-    private static int place(RecordLock lock, long offset) {
+    private static int position(RecordLock lock, long offset) {
         return (int) (offset - lock.first());
     }
 
@@ -65,26 +65,26 @@ final class SessionLocks {
                 Map<Acknowledgement.Type, BitSet> ofLock =
                         named.computeIfAbsent(lock.first(), absent -> new EnumMap<>(Acknowledgement.Type.class));
                 for (; offset <= Math.min(batch.last(), lock.last()); offset++) {
-                    if (!entry.getValue().open().get(place(lock, offset))) {
+                    if (!entry.getValue().open().get(position(lock, offset))) {
                         return Optional.empty();
                     }
                     ofLock.computeIfAbsent(batch.type(offset), absent -> new BitSet())
-                            .set(place(lock, offset));
+                            .set(position(lock, offset));
                 }
             }
         }
         List<Acknowledgement> all = new ArrayList<>();
         locks.forEach((first, held) -> named.getOrDefault(first, Map.of())
-                .forEach((type, places) -> all.add(new Acknowledgement(held.lock(), type, offsets(held, places)))));
+                .forEach((type, positions) -> all.add(new Acknowledgement(held.lock(), type, offsets(held, positions)))));
         return Optional.of(all);
     }
 
     /** Returns empty for all that the lock holds. That is the usual case, and needs no object for each offset. */
-    private static Optional<Set<Long>> offsets(Held held, BitSet places) {
-        return places.equals(held.open())
+    private static Optional<Set<Long>> offsets(Held held, BitSet positions) {
+        return positions.equals(held.open())
                 ? Optional.empty()
-                : Optional.of(places.stream()
-                        .mapToObj(place -> held.lock().first() + place)
+                : Optional.of(positions.stream()
+                        .mapToObj(position -> held.lock().first() + position)
                         .collect(Collectors.toSet()));
     }
 
@@ -98,7 +98,7 @@ final class SessionLocks {
             } else {
                 each.offsets()
                         .ifPresentOrElse(
-                                named -> named.forEach(offset -> open.clear(place(lock, offset))), open::clear);
+                                named -> named.forEach(offset -> open.clear(position(lock, offset))), open::clear);
             }
         }
         locks.values().removeIf(held -> held.open().isEmpty());

@@ -23,10 +23,10 @@ final class OffsetMemoryTest {
     void fullMemoryRefusesOnlyOffsetsThatNeedMore() {
         memory.apply(OFFSET);
 
-        assertThat(memory.hasRoomFor("g", "t", 0, METADATA)).isTrue();
-        assertThat(memory.hasRoomFor("g", "t", 0, METADATA + METADATA)).isFalse();
-        assertThat(memory.hasRoomFor("g", "t", 1, null)).isFalse();
-        assertThat(memory.hasRoomFor("other", "t", 0, "")).isFalse();
+        assertThat(memory.hasCapacityFor("g", "t", 0, METADATA)).isTrue();
+        assertThat(memory.hasCapacityFor("g", "t", 0, METADATA + METADATA)).isFalse();
+        assertThat(memory.hasCapacityFor("g", "t", 1, null)).isFalse();
+        assertThat(memory.hasCapacityFor("other", "t", 0, "")).isFalse();
     }
 
     @Test
@@ -48,10 +48,10 @@ final class OffsetMemoryTest {
         assertThat(committed).isEqualTo(memory.sizeOf("g") + GroupSize.GROUP_BYTES);
 
         memory.addPending(7, OFFSET);
-        assertThat(memory.hasRoomForPending()).isFalse();
+        assertThat(memory.hasCapacityForPending()).isFalse();
         memory.removePending(7);
 
-        assertThat(memory.hasRoomForPending()).isTrue();
+        assertThat(memory.hasCapacityForPending()).isTrue();
         assertThat(budget.usedBytes()).isEqualTo(committed);
     }
 }

@@ -48,7 +48,7 @@ final class FetchMemoryLimiterTest {
 
         FetchMemoryLimiter.Reservation next = memory.reserve(1);
         assertThat(next.allocateForRead(ANSWER_BYTES).capacity()).isZero();
-        assertThat(next.lacksRoom()).isTrue();
+        assertThat(next.lacksCapacity()).isTrue();
         reserved.release();
         assertThat(next.allocateForRead(ANSWER_BYTES).capacity()).isEqualTo(ANSWER_BYTES);
         next.release();

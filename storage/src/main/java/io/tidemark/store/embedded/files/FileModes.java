@@ -24,7 +24,10 @@ public final class FileModes {
         }
     }
 
-    /** Keeps the owner and the group as far as this process may. Another group does not get the rights of the old one. */
+    /**
+     * Keeps the owner and the group as far as this process may. Another group does not get the permissions of the old
+     * one.
+     */
     public static void copy(Path file, Path model) throws IOException {
         if (hasMode(model)) {
             boolean hasGroup = trySet(file, "unix:gid", get(model, "unix:gid"));
@@ -33,7 +36,7 @@ public final class FileModes {
         }
     }
 
-    /** Takes from the group and from others the rights that the model does not give them. */
+    /** Takes from the group and from others the permissions that the model does not give them. */
     public static void narrow(Path file, Path model) throws IOException {
         if (hasMode(model)) {
             trySet(file, MODE, get(file, MODE) & (get(model, MODE) | ~GROUP_AND_OTHER_BITS));

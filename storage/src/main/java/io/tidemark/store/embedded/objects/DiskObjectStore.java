@@ -126,11 +126,11 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     /** Replaces the shared files that still hold bytes of deleted objects, as long as {@code goesOn} is true. */
     public void eraseDeleted(BooleanSupplier goesOn) throws IOException {
         checkWritable();
-        packed.eraseDeleted(goesOn, this::checkRoomToCopy);
+        packed.eraseDeleted(goesOn, this::checkSpaceToCopy);
     }
 
     /** Throws unless this much live data fits into a new file. It may use the reserve, because the old file then goes. */
-    public void checkRoomToCopy(long bytes) {
+    public void checkSpaceToCopy(long bytes) {
         checkFree(bytes + LEFT_BY_COPIES, "Erasing deleted data requires a copy of the live data, which needs ");
     }
 

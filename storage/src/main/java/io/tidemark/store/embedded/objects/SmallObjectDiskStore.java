@@ -287,7 +287,7 @@ final class SmallObjectDiskStore implements Closeable {
     /** Reclaims the disk space of files that are more than half unused. I/O errors are logged, not thrown. */
     private void freeSpace() {
         try {
-            // On a full disk, this makes the room for the copies.
+            // On a full disk, this frees the space for the copies.
             removeUnusedFiles();
             for (ObjectPackFile file : files) {
                 if (file.usedBytes() < file.sizeBytes() / 2 && !file.hasDamagedObjects()) {
@@ -321,14 +321,14 @@ final class SmallObjectDiskStore implements Closeable {
     }
 
     /** Moves the live objects out of each file that has deleted ones or damage, and removes it. A damaged object keeps its file. */
-    void eraseDeleted(BooleanSupplier goesOn, LongConsumer checkRoom) throws IOException {
+    void eraseDeleted(BooleanSupplier goesOn, LongConsumer checkFreeSpace) throws IOException {
         for (ObjectPackFile file : retireFilesWithDeletedObjects()) {
             while (true) {
                 if (!goesOn.getAsBoolean()) {
                     return;
                 }
                 // Half a copy would only take more space.
-                checkRoom.accept(file.usedBytes());
+                checkFreeSpace.accept(file.usedBytes());
                 // This search needs no lock, so writes get their turn.
                 List<PackedObject> live = index.values().stream()
                         .filter(object -> object.file().equals(file))

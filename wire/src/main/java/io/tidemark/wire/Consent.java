@@ -1,9 +1,0 @@
-package io.tidemark.wire;
-
-/** A kind of change that can lose data. A request confirms it by naming it in the list {@code allow}. */
-public enum Consent implements LowerCase {
-    LOWER_RETENTION,
-    OTHER_CLEANUP_POLICY,
-    MORE_PARTITIONS,
-    SKIP_RECORDS
-}
