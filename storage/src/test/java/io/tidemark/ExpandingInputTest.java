@@ -86,7 +86,7 @@ final class ExpandingInputTest {
                 2 * LARGE_BYTES,
                 record -> {
                     record.value()
-                            .ifPresent(value ->
+                            .ifPresent(_ ->
                                     counted.add(WorkMemory.PROCESS.budget().usedBytes()));
                     return LARGE_BYTES;
                 },

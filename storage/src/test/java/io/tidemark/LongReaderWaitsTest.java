@@ -96,7 +96,7 @@ final class LongReaderWaitsTest {
                         .subscriptions()
                         .deliver(
                                 starts.get(0),
-                                (name, records) -> {
+                                (_, records) -> {
                                     delivered.addAndGet(records.size());
                                     return new Response.Handled();
                                 },
@@ -151,7 +151,7 @@ final class LongReaderWaitsTest {
         TimedLog log = Shape.BLOCKS_OF_A_SEGMENT.log();
         QueueName queue = new QueueName(log.topic().name(), new GroupId("all"));
         value(log.process().queues().admin().create(queue, Optional.of(QueueEntry.EARLIEST), List.of()));
-        PageLimits five = new PageLimits(5, 6_000_000, record -> 27_000, RequestDeadline.NONE);
+        PageLimits five = new PageLimits(5, 6_000_000, _ -> 27_000, RequestDeadline.NONE);
         RemoteProcess process = new RemoteProcess(log);
 
         RemoteProcess.Cost cost = process.cost(() -> {
@@ -179,7 +179,7 @@ final class LongReaderWaitsTest {
                                 Optional.empty(),
                                 Optional.empty()),
                         new WriteCondition(WriteCondition.Scope.KEY, Map.of(), Optional.of(0L), Optional.empty()),
-                        bytes -> {});
+                        _ -> {});
     }
 
     @ParameterizedTest

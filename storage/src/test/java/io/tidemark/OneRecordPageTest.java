@@ -190,7 +190,7 @@ final class OneRecordPageTest {
         plain = Pattern.compile("\\b[0-9a-z]{26}\\b")
                 .matcher(plain)
                 .replaceAll(id ->
-                        objectNames.computeIfAbsent(id.group(), any -> Character.toString('a' + objectNames.size())));
+                        objectNames.computeIfAbsent(id.group(), _ -> Character.toString('a' + objectNames.size())));
         return Pattern.compile("\\b0*(\\d+)\\b").matcher(plain).replaceAll(OneRecordPageTest::numberOrTime);
     }
 

@@ -89,7 +89,7 @@ final class ReadCostTest {
             RangePage page = value(tidemark.readRange(
                     new RangeQuery(selection, Optional.empty(), RangeQuery.Order.TIME, false),
                     Optional.empty(),
-                    new PageLimits(records, 1 << 20, record -> 1_100, RequestDeadline.NONE)));
+                    new PageLimits(records, 1 << 20, _ -> 1_100, RequestDeadline.NONE)));
             assertThat(page.records()).hasSize(records);
             assertThat(page.records().get(0).record().offset()).isEqualTo(offset);
         }

@@ -264,7 +264,7 @@ public final class TestProcess {
     }
 
     public ResultOrError<RangePage> readRange(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
-        return readRange(query, pageToken, limits, bytes -> {});
+        return readRange(query, pageToken, limits, _ -> {});
     }
 
     public ResultOrError<RangePage> readRange(
@@ -279,7 +279,7 @@ public final class TestProcess {
 
     public ResultOrError<Histogram> histogram(
             RangeQuery query, int buckets, Optional<String> pageToken, RequestDeadline deadline) {
-        return histogram(query, buckets, pageToken, deadline, bytes -> {});
+        return histogram(query, buckets, pageToken, deadline, _ -> {});
     }
 
     public ResultOrError<Histogram> histogram(

@@ -60,7 +60,7 @@ public record EnvironmentVariables(Map<String, String> values) {
             if (number >= min && number <= max) {
                 return number;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // The value is not a number. The code below throws the same error as for a number that is out of range.
         }
         throw wrong(name, text.get(), "a whole number from " + min + " to " + max);

@@ -80,7 +80,7 @@ record FetchRoutes(
         Instant end = clock.instant().plus(wait);
         Supplier<Optional<RecordFilter>> search = () -> RecordSearch.of(request.query(), schemas);
         boolean isSearch = search.get().isPresent();
-        LongConsumer searched = isSearch ? request.invocation().beginSearch() : bytes -> {};
+        LongConsumer searched = isSearch ? request.invocation().beginSearch() : _ -> {};
         FirstFetch first = firstFetch(request, isServer ? Duration.ZERO : wait, isSearch ? Long.MAX_VALUE : limit);
         FetchRequest fetch = first.request();
         Function<FetchedBatches, ApiReply> encode = fetched -> {

@@ -69,7 +69,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         }
         CpuBudget.check("Send fewer records in one request.");
         try {
-            Chosen schema = chosen.computeIfAbsent(choice, any -> choose(choice, where));
+            Chosen schema = chosen.computeIfAbsent(choice, _ -> choose(choice, where));
             Bytes encoded = encode(schema, json, where);
             grow(encoded.size() - json.size());
             return new NewPayload(Optional.of(encoded), schema.description());

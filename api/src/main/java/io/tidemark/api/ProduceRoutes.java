@@ -127,7 +127,7 @@ record ProduceRoutes(
                 clusterId,
                 topic,
                 results,
-                results.storedCount() > 0 ? appender.retentionWarning(topic) : timestampMs -> Optional.empty());
+                results.storedCount() > 0 ? appender.retentionWarning(topic) : _ -> Optional.empty());
     }
 
     private ApiReply batch(ApiRequest request) {

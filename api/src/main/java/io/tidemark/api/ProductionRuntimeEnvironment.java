@@ -44,7 +44,7 @@ public final class ProductionRuntimeEnvironment {
     private static void pause(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

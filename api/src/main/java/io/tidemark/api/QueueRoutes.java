@@ -209,7 +209,7 @@ record QueueRoutes(
                         <= before.filter(last -> last.deadLetters().equals(now.deadLetters()))
                                 .map(QueueFunction.Redrive::next)
                                 .orElse(0L))
-                .map(now -> SubscriptionJson.NOTHING_TO_REDRIVE));
+                .map(_ -> SubscriptionJson.NOTHING_TO_REDRIVE));
     }
 
     private Optional<QueueFunction.Redrive> lastRedrive(ApiRequest request) {

@@ -91,7 +91,7 @@ record RecordAppender(
             // The records are stored. An error would make the client send them again.
             LOG.log(Level.DEBUG, "Cannot read the retention of " + name, e);
         }
-        return timestampMs -> Optional.empty();
+        return _ -> Optional.empty();
     }
 
     static void requireWrite(ApiRequest request, Optional<String> transactionalId) {

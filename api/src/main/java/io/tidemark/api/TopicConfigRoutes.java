@@ -75,7 +75,7 @@ record TopicConfigRoutes(
         if (alteration.validateOnly()) {
             request.changesNothing();
             HttpErrorConverter.valueOf(topics.validateConfigs(request.topic(), changes)
-                    .then(valid -> topics.describe(request.topic()))
+                    .then(_ -> topics.describe(request.topic()))
                     .then(judged));
         } else {
             request.describeChange(logged(changes));

@@ -26,7 +26,7 @@ record VisiblePage<T>(List<T> entries, Optional<String> next) {
         for (VisiblePage<T> page = pages.apply(after); ; page = pages.apply(page.next())) {
             List<T> visible = page.entries().stream().filter(isVisible).toList();
             if (page.next().isEmpty() || !visible.isEmpty()) {
-                return new VisiblePage<>(visible, page.next().map(more -> tokenOf.apply(visible.getLast())));
+                return new VisiblePage<>(visible, page.next().map(_ -> tokenOf.apply(visible.getLast())));
             }
         }
     }

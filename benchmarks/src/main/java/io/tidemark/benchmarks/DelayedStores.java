@@ -30,7 +30,7 @@ final class DelayedStores implements ObjectStore {
     }
 
     ItemStore items() {
-        InvocationHandler delayed = (proxy, method, arguments) -> {
+        InvocationHandler delayed = (_, method, arguments) -> {
             if (method.getDeclaringClass() == ItemStore.class
                     && !Set.of("now", "tableName", "isDirectory").contains(method.getName())) {
                 delay(TABLE_NANOS);

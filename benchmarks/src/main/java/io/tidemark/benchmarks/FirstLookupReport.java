@@ -138,7 +138,7 @@ public final class FirstLookupReport {
     }
 
     private <T> Map<TopicPartition, T> forAllPartitions(T value) {
-        return partitions.stream().collect(toMap(Function.identity(), partition -> value));
+        return partitions.stream().collect(toMap(Function.identity(), _ -> value));
     }
 
     private static long timeOf(long offset) {

@@ -50,7 +50,7 @@ final class InMemoryBenchmarkLog {
         this.services = TidemarkServices.withDefaults(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new SecureRandom(), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new SecureRandom(), _ -> {}, Runnable::run));
         checked(services.log().topics().create(new NewTopic(PARTITION.topic().value(), Optional.of(1), Map.of())));
         while (this.batches < batches) {
             append();

@@ -57,7 +57,7 @@ final class MeteredBenchmarkLog {
         this.services = TidemarkServices.withDefaults(
                 new MeteredObjectStore(store.objects(), meter),
                 new MeteredItemStore(store.items(), meter),
-                new RuntimeEnvironment(clock.withZone(ZoneOffset.UTC), new SecureRandom(), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(clock.withZone(ZoneOffset.UTC), new SecureRandom(), _ -> {}, Runnable::run));
         create(TOPIC.value(), Math.min(partitions, MAX_PARTITIONS));
         for (int rest = partitions - MAX_PARTITIONS; rest > 0; rest -= MAX_PARTITIONS) {
             create("other-" + rest, Math.min(rest, MAX_PARTITIONS));

@@ -71,7 +71,7 @@ final class SampleOrders {
         LogStores stores = LogStores.of(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new SecureRandom(), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new SecureRandom(), _ -> {}, Runnable::run));
         this.registry = new SchemaRegistry(stores.registry());
         RecordPlugins plugins = RecordSchemas.plugins(registry, DeliveryFilter.Compiler.NONE, clock);
         this.log = new TidemarkServices(stores, TidemarkSettings.DEFAULT, plugins).log();

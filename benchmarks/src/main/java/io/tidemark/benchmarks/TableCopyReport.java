@@ -60,7 +60,7 @@ public final class TableCopyReport {
         try (EmbeddedStore store = EmbeddedStore.inMemory();
                 DirectoryCatalog catalog = DirectoryCatalog.temporary()) {
             RuntimeEnvironment environment =
-                    new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
+                    new RuntimeEnvironment(Clock.systemUTC(), new Random(1), _ -> {}, Runnable::run);
             TidemarkServices services = TidemarkServices.withDefaults(store.objects(), store.items(), environment);
             fill(services.log(), columns);
             // Otherwise the copy would pay for moving the new log to the old generation.

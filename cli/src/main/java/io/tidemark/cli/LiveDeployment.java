@@ -79,7 +79,7 @@ final class LiveDeployment implements AutoCloseable {
 
     /** Somebody may have emptied the bucket. Only its marks show that it is the right one, so they come back first. */
     void bringBackMarks(Instant deletedSince) {
-        backups().removeDeleteMarkers(BucketMark.KEY_PREFIX, deletedSince, count -> {});
+        backups().removeDeleteMarkers(BucketMark.KEY_PREFIX, deletedSince, _ -> {});
     }
 
     /** In another bucket, a restore would bring back objects that somebody wanted to delete. */

@@ -281,7 +281,7 @@ final class LocalCommand implements Callable<Integer> {
                 if (colon > 0 && port > 0 && port <= MAX_PORT) {
                     return InetSocketAddress.createUnresolved(text.substring(0, colon), port);
                 }
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 // The port is not a number. The exception below reports the invalid address.
             }
             throw new TypeConversionException(text + " is not an address such as 10.0.0.5:9092");

@@ -45,7 +45,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
                 text.say("", "Nothing else deletes them. See docs/reference/recovery.md#folders-that-you-must-delete.");
             }
             // A sound table gets no write that would raise its layout.
-            new Migration(restored.items(), environment).run(Migration.Mode.PACED, progress -> {});
+            new Migration(restored.items(), environment).run(Migration.Mode.PACED, _ -> {});
             repair(restored, givesUp, confirmation);
             audit(restored);
             Log log = TidemarkServices.withDefaults(restored.objects(), restored.items(), environment)
@@ -78,7 +78,7 @@ record LogRestore(LiveDeployment live, String table, RestoreText text, RuntimeEn
         try (Progress line = text.progress()) {
             survey = repair.survey(topic -> line.show(() -> "reading " + topic + " ..."));
         }
-        text.out().print(RepairText.of(survey, old.map(any -> live.table())));
+        text.out().print(RepairText.of(survey, old.map(_ -> live.table())));
         text.out().flush();
         List<RepairPlan> lossless =
                 survey.plans().stream().filter(plan -> plan.losses().isEmpty()).toList();

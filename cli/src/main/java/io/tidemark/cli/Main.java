@@ -147,7 +147,7 @@ public final class Main {
         return text -> {
             try {
                 return parse.apply(text);
-            } catch (DateTimeException | IllegalArgumentException e) {
+            } catch (DateTimeException | IllegalArgumentException _) {
                 throw new TypeConversionException("must be " + expected + ", not " + text);
             }
         };
@@ -235,7 +235,7 @@ public final class Main {
             for (String value : argument.originalStringValues()) {
                 if (argument.typeInfo().isMap() || !argument.isMultiValue()) {
                     String name = argument.typeInfo().isMap() ? value.split("=", 2)[0] : UsageErrors.nameOf(argument);
-                    values.computeIfAbsent(name, any -> new HashSet<>()).add(value);
+                    values.computeIfAbsent(name, _ -> new HashSet<>()).add(value);
                 }
             }
         }

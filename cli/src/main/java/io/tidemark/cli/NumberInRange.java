@@ -20,7 +20,7 @@ abstract class NumberInRange implements ITypeConverter<Integer> {
             if (number >= min && number <= max) {
                 return number;
             }
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             // The value is not a number. The code below throws the same error as for a number that is out of range.
         }
         throw new TypeConversionException(text + " is not a number from " + min + " to " + max);

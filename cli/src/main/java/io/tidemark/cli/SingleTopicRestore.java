@@ -214,7 +214,7 @@ record SingleTopicRestore(LiveDeployment live, String table, RestoreText text, R
                     .topics()
                     .all()
                     .forEach(any -> today.put(any.name().value(), any));
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             text.say("", "The deployment's topics cannot be read, so the following commands use a new topic.");
             return withSuffix(topic, "-rescued");
         }

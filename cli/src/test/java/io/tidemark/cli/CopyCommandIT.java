@@ -206,7 +206,7 @@ class CopyCommandIT {
     private static List<String> answers(Path data, ReleasedSample sample) {
         try (EmbeddedStore store = EmbeddedStore.openReadOnly(data)) {
             RuntimeEnvironment environment =
-                    new RuntimeEnvironment(sample.clock(), new Random(1), pause -> {}, Runnable::run);
+                    new RuntimeEnvironment(sample.clock(), new Random(1), _ -> {}, Runnable::run);
             return Answers.of(new JavaApi(new TestProcess(store.objects(), store.items(), environment)), 0).stream()
                     .map(line -> line.replace("tidemark.table.enable=true", "tidemark.table.enable=false"))
                     .toList();

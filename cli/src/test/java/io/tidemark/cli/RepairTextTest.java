@@ -70,6 +70,6 @@ final class RepairTextTest {
 
     private static String textOf(SweepEnvironment log) {
         LogRepair repair = new LogRepair(log.objects(), log.items(), Optional.empty(), false, log.environment());
-        return RepairText.of(repair.survey(name -> {}), Optional.empty());
+        return RepairText.of(repair.survey(_ -> {}), Optional.empty());
     }
 }

@@ -572,7 +572,7 @@ class RestoreCommandIT {
             assertThat(new AccessStore(next.items()).load().users())
                     .containsOnlyKeys("ann")
                     .allSatisfy(
-                            (name, credential) -> assertThat(credential.salt()).containsExactly(2));
+                            (_, credential) -> assertThat(credential.salt()).containsExactly(2));
         }
     }
 

@@ -75,7 +75,7 @@ final class TimesOfAllReadersTest {
                     .load("a.csv", "time,id\n\"" + text + "\",1\n", "--zone", ZONE)
                     .times()
                     .get(0));
-        } catch (InputException e) {
+        } catch (InputException _) {
             return Optional.empty();
         }
     }
@@ -89,7 +89,7 @@ final class TimesOfAllReadersTest {
     private static Optional<Instant> http(String text) {
         try {
             return TimestampParser.parse(text).map(Instant::ofEpochMilli);
-        } catch (HttpErrorException e) {
+        } catch (HttpErrorException _) {
             return Optional.empty();
         }
     }

@@ -159,7 +159,7 @@ final class HandlerDependencyFactory {
                         : Optional.empty(),
                 Optional.ofNullable(Integer.getInteger("tidemark.warmup.rounds")),
                 (otherObjects, otherItems, otherEnvironment) -> connect(
-                        otherObjects, otherItems, otherEnvironment, settings, SnapStartWarmup.CLUSTER, line -> {}));
+                        otherObjects, otherItems, otherEnvironment, settings, SnapStartWarmup.CLUSTER, _ -> {}));
         return warmup.steps(settings.handler(), objects, items);
     }
 

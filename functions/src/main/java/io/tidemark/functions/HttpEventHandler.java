@@ -79,7 +79,7 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
     private static JsonNode read(InputStream input) throws IOException {
         try {
             return EVENTS.readTree(input);
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             return MissingNode.getInstance();
         }
     }
@@ -91,7 +91,7 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
                             .map(RequestContext::getHttp)
                             .map(RequestContext.Http::getMethod)
                             .isPresent());
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             return Optional.empty();
         }
     }

@@ -72,7 +72,7 @@ final class WarmupRequests {
     static String send(RequestStreamHandler handler, ObjectNode event) {
         // These changes are only in memory. In the log, they would look like those of a caller.
         Logger changes = Logger.getLogger(ChangeLog.NAME);
-        changes.setFilter(line -> false);
+        changes.setFilter(_ -> false);
         try {
             ByteArrayOutputStream output = new ByteArrayOutputStream();
             handler.handleRequest(new ByteArrayInputStream(StrictJsonMapper.bytes(event)), output, context());
@@ -124,7 +124,7 @@ final class WarmupRequests {
         return (Context) Proxy.newProxyInstance(
                 Context.class.getClassLoader(),
                 new Class<?>[] {Context.class},
-                (proxy, method, arguments) ->
+                (_, method, _) ->
                         method.getReturnType() == int.class ? (Object) REMAINING_TIME_MS : "primed");
     }
 }

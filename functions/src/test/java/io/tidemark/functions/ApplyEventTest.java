@@ -159,7 +159,7 @@ final class ApplyEventTest {
         http("PUT", "orders/configs/retention.ms", "{'value':'9'}");
         http("POST", "orders/records", "{'value':{'type':'STRING','data':'x'}}");
 
-        assertThatThrownBy(() -> plan.run(line -> {}))
+        assertThatThrownBy(() -> plan.run(_ -> {}))
                 .hasMessageContaining("from 9 milliseconds to 7 milliseconds", "lower_retention");
     }
 
@@ -201,7 +201,7 @@ final class ApplyEventTest {
         List<String> states = new CopyOnWriteArrayList<>();
         String topics = "'t':{'subscriptions':{'s':{@,'paused':true}},'queues':{'q':{@,'paused':true}}}";
 
-        apply(topics, new FaultInjector().afterEach(call -> states.addAll(states())));
+        apply(topics, new FaultInjector().afterEach(_ -> states.addAll(states())));
 
         assertThat(states).containsOnly("PAUSED");
         assertThat(apply(topics.replace("true", "false"))).hasSize(2);
@@ -332,7 +332,7 @@ final class ApplyEventTest {
     @Test
     void outageAfterAChangeSaysThatTheNextApplyGoesOn() {
         FaultInjector store =
-                new FaultInjector().fail(call -> get("a").has("topic_name") && get("b").has("topic_name"));
+                new FaultInjector().fail(_ -> get("a").has("topic_name") && get("b").has("topic_name"));
 
         assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("resumes");
         assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store))
@@ -359,7 +359,7 @@ final class ApplyEventTest {
         ApplyPlan plan = ApplyPlan.of(
                 StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
                 api,
-                function -> Optional.empty(),
+                _ -> Optional.empty(),
                 Clock.systemUTC(),
                 task -> new Thread(task).start());
 
@@ -374,7 +374,7 @@ final class ApplyEventTest {
         ApplyPlan plan = planOfNewQueue(denied, 403);
 
         assertThat(plan.leftovers(Runnable::run)).isEqualTo(Collections.nCopies(leftovers, "topics.t" + HIDDEN));
-        plan.run(line -> {});
+        plan.run(_ -> {});
 
         assertThat(isolationAndWait()).containsExactly("read_committed", "10000");
     }
@@ -414,7 +414,7 @@ final class ApplyEventTest {
         return ApplyPlan.of(
                 StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
                 api,
-                function -> Optional.empty(),
+                _ -> Optional.empty(),
                 Clock.systemUTC(),
                 Runnable::run);
     }
@@ -462,7 +462,7 @@ final class ApplyEventTest {
         Instant allowed = log.now().plusSeconds(30);
         FaultInjector store = new FaultInjector()
                 .withCause(StoreUnavailableException.Kind.DENIED)
-                .fail(call -> log.now().isBefore(allowed));
+                .fail(_ -> log.now().isBefore(allowed));
 
         assertThatThrownBy(() -> apply(ORDERS, store)).hasMessageStartingWith("topics.orders: The store denied");
         assertThat(apply(ORDERS, store)).hasSize(4);
@@ -503,7 +503,7 @@ final class ApplyEventTest {
         ItemKey head = PartitionHead.key(log.create("t", 1, Map.of()).partition(0));
         List<Boolean> flags = new ArrayList<>();
 
-        apply("'t':{'subscriptions':{'s':{@}}}", new FaultInjector().afterEach(call -> {
+        apply("'t':{'subscriptions':{'s':{@}}}", new FaultInjector().afterEach(_ -> {
                     if (!get("t/subscriptions/s").path("partitions").isEmpty()) {
                         flags.add(log.items()
                                 .get(head)

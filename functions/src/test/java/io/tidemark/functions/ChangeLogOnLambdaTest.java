@@ -46,7 +46,7 @@ final class ChangeLogOnLambdaTest {
     @Test
     void changeWithATokenDuringAFailureOfTheStoreHasAnUnknownOutcome() {
         authorizer.setJwt(new RequestContext.Authorizer.JWT(Map.of("sub", "job"), List.of()));
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
 
         assertThat(linesOf("DELETE", TOPICS + "/old", ""))
                 .containsExactly("INFO deleteTopic user=jwt:job address=192.0.2.7 topic=old outcome=unknown");
@@ -63,7 +63,7 @@ final class ChangeLogOnLambdaTest {
         try (CapturedLogMessages all = new CapturedLogMessages()) {
             assertThat(linesOf("POST", path, body)).containsExactly(line + "offset=0");
             assertThat(linesOf("POST", path, body.replace("STRING", "secret"))).isEmpty();
-            faults.fail(call -> true);
+            faults.fail(_ -> true);
             assertThat(linesOf("POST", path, body)).containsExactly(line + "outcome=unknown");
 
             assertThat(Stream.of(Level.FINE, Level.INFO, Level.WARNING, Level.SEVERE)

@@ -63,7 +63,7 @@ class IdleInvocationCostTest {
     private final TestProcess process = new TestProcess(
             new MeteredObjectStore(store.objects(), meter),
             new MeteredItemStore(store.items(), meter),
-            new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
+            new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
     private final HandlerDependencies service = service();
     private final List<HttpEventHandler> handlers = List.of(
             new ProduceHandler(service),
@@ -167,7 +167,7 @@ class IdleInvocationCostTest {
         value(process.topics().create(new NewTopic("jobs", Optional.of(4), Map.of())));
         value(process.queues().admin().create(queue, Optional.empty(), List.of()));
         AwkwardRecords.append(process, "jobs", "held", "waiting");
-        PageLimits one = new PageLimits(1, 1_000, record -> 1, RequestDeadline.NONE);
+        PageLimits one = new PageLimits(1, 1_000, _ -> 1, RequestDeadline.NONE);
         assertThat(value(process.queues().receive(queue, Acknowledgements.NONE, one))
                         .records())
                 .hasSize(1);

@@ -115,7 +115,7 @@ class LogCostTest {
         CallContext context = new CallContext("request", Caller.ANONYMOUS, Duration.ofSeconds(25));
 
         for (int ms : List.of(30, 999, 1_000)) {
-            runner.run("fetch", context, call -> {
+            runner.run("fetch", context, _ -> {
                 clock.advance(Duration.ofMillis(ms));
                 return "";
             });
@@ -247,7 +247,7 @@ class LogCostTest {
         TestProcess log = new TestProcess(
                 meter.metered(store.objects()),
                 meter.metered(store.items()),
-                new RuntimeEnvironment(CLOCK, new Random(1), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(CLOCK, new Random(1), _ -> {}, Runnable::run));
         TestEnvironment.value(log.topics().create(new NewTopic("orders", Optional.of(1), Map.of())));
         EnvironmentVariables variables = new EnvironmentVariables(Map.of(
                 "AWS_LAMBDA_FUNCTION_NAME", "tidemark-produce",

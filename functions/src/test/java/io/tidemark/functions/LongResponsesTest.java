@@ -45,11 +45,11 @@ class LongResponsesTest {
         TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
         host.start(TestDependencies.of(tidemark, CLUSTER_ID, Clock.systemUTC())
                 .with(new SubscriberInvocationConfig(
-                        function -> Optional.empty(),
+                        _ -> Optional.empty(),
                         100_000,
                         SubscriberInvocationConfig.NONE.invoker(),
-                        partition -> {},
-                        queue -> {})));
+                        _ -> {},
+                        _ -> {})));
     }
 
     @Test

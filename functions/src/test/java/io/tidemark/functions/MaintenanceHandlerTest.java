@@ -99,7 +99,7 @@ class MaintenanceHandlerTest {
         return new TestProcess(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
     }
 
     private static MaintenanceHandler handler(TestProcess tidemark) {

@@ -54,7 +54,7 @@ class NoContentReplyTest {
         responses.put("dropTable", send("DELETE", TOPIC + "/table", ""));
         responses.put("deleteTopic", send("DELETE", TOPIC, ""));
 
-        assertThat(responses).isNotEmpty().allSatisfy((operation, response) -> {
+        assertThat(responses).isNotEmpty().allSatisfy((_, response) -> {
             assertThat(response.path("statusCode").intValue()).isEqualTo(204);
             assertThat(response.path("body")).isEqualTo(TextNode.valueOf(""));
         });

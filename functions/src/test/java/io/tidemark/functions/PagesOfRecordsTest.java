@@ -262,7 +262,7 @@ class PagesOfRecordsTest {
                     HttpErrorConverter.valueOf(service.services().log().topics().describe(new TopicName("t")));
             List<Long> offsets = new ArrayList<>();
             List<Integer> sizes = new ArrayList<>();
-            SubscriberInvoker subscriber = (function, records) -> {
+            SubscriberInvoker subscriber = (_, records) -> {
                 sizes.add(LambdaKafkaEventCodec.event("c".repeat(64), records).size());
                 records.forEach(record -> offsets.add(record.sourceOffset()));
                 return new SubscriberInvoker.Response.Handled();

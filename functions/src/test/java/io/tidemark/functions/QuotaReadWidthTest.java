@@ -118,7 +118,7 @@ final class QuotaReadWidthTest {
     @Test
     void onlyTheBeginningOfAReadThatGoesOnAsksLambda() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
+        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run);
         HandlerDependencies service = TestDependencies.of(
                         new TestProcess(store.objects(), store.items(), environment), "test", clock)
                 .withReadWidth(width(250));

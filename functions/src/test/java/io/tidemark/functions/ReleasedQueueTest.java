@@ -73,14 +73,14 @@ class ReleasedQueueTest {
         log.useFilters(EventFilter.compiler(new SchemaRegistry(log.registryStore()).lookup()));
         service = TestDependencies.of(log, "local", clock)
                 .with(new SubscriberInvocationConfig(
-                        function -> Optional.empty(),
+                        _ -> Optional.empty(),
                         10,
-                        (function, records) -> {
+                        (_, records) -> {
                             records.forEach(record -> delivered.add(record.sourceOffset()));
                             return new Response.Handled();
                         },
-                        partition -> {},
-                        queue -> {}));
+                        _ -> {},
+                        _ -> {}));
         host.start(service);
     }
 

@@ -87,7 +87,7 @@ class SlowMaintenanceAlarmTest {
         return new TestProcess(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
     }
 
     /** A clock that advances by {@code perReading} each time it is read, to simulate a slow maintenance run. */

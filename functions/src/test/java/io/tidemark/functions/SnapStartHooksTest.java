@@ -168,7 +168,7 @@ class SnapStartHooksTest {
         "deliver, GET GET_OBJECT UPDATE",
     })
     void warmupContinuesAfterFailedAwsCalls(String handler, String expected) {
-        FaultInjector denial = new FaultInjector().fail(call -> true).withCause(Kind.DENIED);
+        FaultInjector denial = new FaultInjector().fail(_ -> true).withCause(Kind.DENIED);
         List<Runnable> priming = SnapStartWarmup.storeCalls(
                 handler,
                 new InterceptedObjectStore(store.objects(), denial),

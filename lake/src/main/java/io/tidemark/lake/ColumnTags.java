@@ -38,7 +38,7 @@ final class ColumnTags {
     static ColumnTags decode(Map<String, String> properties) {
         try {
             return new ColumnTags(JSON.readValue(properties.getOrDefault(PROPERTY, "{}"), new TypeReference<>() {}));
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             throw new TableException("Another program has changed the property " + PROPERTY + ". Undo the change, or"
                     + " drop the table to copy the topic again.");
         }
@@ -75,13 +75,13 @@ final class ColumnTags {
 
     void add(String path, String tag) {
         if (!has(path, tag)) {
-            tags.computeIfAbsent(path, any -> new ArrayList<>()).add(tag);
+            tags.computeIfAbsent(path, _ -> new ArrayList<>()).add(tag);
             count++;
         }
     }
 
     void addIfFits(String path, List<String> more) {
-        more.stream().takeWhile(any -> count < MAX_TAGS).forEach(tag -> add(path, tag));
+        more.stream().takeWhile(_ -> count < MAX_TAGS).forEach(tag -> add(path, tag));
     }
 
     /** Removes what is left of a column that another program has dropped. Call this before its name is used again. */

@@ -47,7 +47,7 @@ final class ColumnTimes {
                 OffsetDateTime usual = ITU.parseDateTime(text);
                 return micros(usual.toLocalDateTime(), usual.getOffset());
             }
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             // The pattern is slower, and knows more spellings.
         }
         Matcher time = TIME.matcher(text);
@@ -67,7 +67,7 @@ final class ColumnTimes {
                     ? zone.flatMap(id -> onlyOffset(local, id))
                     : Optional.of(offsetOf(time.group(ZONE)));
             return offset.flatMap(found -> micros(local, found));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }

@@ -53,7 +53,7 @@ record CopyPosition(List<Long> nextOffsets, TableColumns columns, long missedOff
     private static long number(String property, String text) {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw damaged(property);
         }
     }

@@ -433,7 +433,7 @@ final class DerivedColumns {
         Map<String, Branch> branches = Branches.of(choice);
         if (element.type instanceof Types.StructType struct && tags.has(element.path, UNION_STRUCT)) {
             StructColumns fields = new StructColumns(element.path, struct, tags);
-            Mapping content = byBranch(element.path, choice, branches, (name, each) -> ofBranch(fields, each, depth + 1));
+            Mapping content = byBranch(element.path, choice, branches, (_, each) -> ofBranch(fields, each, depth + 1));
             element.type = fields.toType();
             return new ColumnFit(new Mapping.ToStruct(element.cell(), content), true);
         }

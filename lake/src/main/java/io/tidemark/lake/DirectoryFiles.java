@@ -130,7 +130,7 @@ class DirectoryFiles implements SupportsPrefixOperations {
     private static Optional<String> textOf(Path file) {
         try {
             return Optional.of(new String(Files.readAllBytes(file), UTF_8));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

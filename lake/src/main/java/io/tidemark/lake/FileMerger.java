@@ -45,7 +45,7 @@ final class FileMerger {
         if (group.isEmpty()) {
             return false;
         }
-        FileRewriter.write(table, metadata.schema(), group, now, row -> true, hasTime)
+        FileRewriter.write(table, metadata.schema(), group, now, _ -> true, hasTime)
                 .ifPresent(merged -> table.replace(metadata.currentSnapshot().snapshotId(), group, merged));
         return true;
     }

@@ -125,7 +125,7 @@ final class IcebergTable {
     private static TableMetadata present(Supplier<@Nullable TableMetadata> read) {
         try {
             return Optional.ofNullable(read.get()).orElseThrow(() -> new LostRaceException("it was dropped"));
-        } catch (NoSuchTableException e) {
+        } catch (NoSuchTableException _) {
             throw new LostRaceException("it was dropped");
         }
     }
@@ -192,7 +192,7 @@ final class IcebergTable {
     void register(TableMetadata metadata) {
         try {
             operations.commit(null, metadata);
-        } catch (AlreadyExistsException | CommitFailedException e) {
+        } catch (AlreadyExistsException | CommitFailedException _) {
             throw new LostRaceException("another process has created it");
         }
     }
@@ -213,7 +213,7 @@ final class IcebergTable {
     void extend(UnaryOperator<TableLayout> extension) {
         TableLayout known = TableLayout.of(metadata());
         if (extension.apply(known).hasMoreThan(known)) {
-            commit((staged, obsolete) -> {
+            commit((staged, _) -> {
                 TableLayout before = new TableLayout(staged.schema(), ColumnTags.decode(staged.properties()));
                 TableLayout after = extension.apply(before);
                 staged.updateSchema().unionByNameWith(after.schema()).commit();
@@ -228,7 +228,7 @@ final class IcebergTable {
 
     /** Gives a column with a reserved name another one. It keeps its id, so no data file changes. */
     void renameReserved(String column) {
-        commit((staged, obsolete) -> {
+        commit((staged, _) -> {
             if (staged.schema().asStruct().field(column) != null) {
                 ColumnTags tags = ColumnTags.decode(staged.properties());
                 String name = StructColumns.rename(staged.schema().asStruct(), column, tags);
@@ -325,7 +325,7 @@ final class IcebergTable {
     private void commitAtSamePosition(Table staged, SnapshotUpdate<?> snapshot) {
         try {
             SnapshotPositions.commit(staged, snapshot, positionOf(staged));
-        } catch (ValidationException e) {
+        } catch (ValidationException _) {
             throw new LostRaceException("another process has changed the same files");
         }
     }
@@ -334,7 +334,7 @@ final class IcebergTable {
     void forgetRowsExpiredBefore(Instant time) {
         if (allowsDeletion(metadata())
                 && !snapshotsBeforeExpiry(new BaseTable(operations, name), time).isEmpty()) {
-            commit((staged, obsolete) -> {
+            commit((staged, _) -> {
                 ExpireSnapshots expiry =
                         staged.expireSnapshots().expireOlderThan(0).cleanupLevel(ExpireSnapshots.CleanupLevel.NONE);
                 snapshotsBeforeExpiry(staged, time).forEach(expiry::expireSnapshotId);
@@ -394,7 +394,7 @@ final class IcebergTable {
     /** Unlike the transaction's own table, this one lets the caller see which files an operation wants deleted. */
     static Table staged(BaseTransaction transaction) {
         TableOperations inMemory = ((HasTableOperations) transaction.table()).operations();
-        return new BaseTable(inMemory, transaction.tableName(), report -> {});
+        return new BaseTable(inMemory, transaction.tableName(), _ -> {});
     }
 
     /** Expiry is a part of other commits, so an idle table is never written. Data files are left to the sweep. */
@@ -424,7 +424,7 @@ final class IcebergTable {
         try {
             operations.commit(base, changed);
             return true;
-        } catch (CommitFailedException e) {
+        } catch (CommitFailedException _) {
             return false;
         }
     }
@@ -458,7 +458,7 @@ final class IcebergTable {
                         .forEach(kept -> kept.allManifests(files).forEach(manifest -> expired.remove(manifest.path())));
             }
             return expired;
-        } catch (NotFoundException e) {
+        } catch (NotFoundException _) {
             // The sweep of a rival was faster.
             return Set.of();
         }

@@ -52,7 +52,7 @@ final class JsonFields {
             Node node = root;
             node.passing.add(i);
             for (String step : pointers.get(i).substring(1).split("/", -1)) {
-                node = node.children.computeIfAbsent(step.replace("~1", "/").replace("~0", "~"), name -> new Node());
+                node = node.children.computeIfAbsent(step.replace("~1", "/").replace("~0", "~"), _ -> new Node());
                 node.passing.add(i);
             }
             node.ending.add(i);
@@ -72,9 +72,9 @@ final class JsonFields {
                 }
             }
             return Optional.of("not JSON");
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             return Optional.of("nested deeper than " + MAX_DEPTH + " levels");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.of("not JSON");
         }
     }

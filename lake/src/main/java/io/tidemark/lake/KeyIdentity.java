@@ -53,7 +53,7 @@ final class KeyIdentity {
     private static JsonNode jsonOf(Type type, @Nullable Object value) {
         return switch (value) {
             case null -> NODES.nullNode();
-            case Row struct -> fieldsOf(type.asStructType(), struct, name -> true);
+            case Row struct -> fieldsOf(type.asStructType(), struct, _ -> true);
             case List<?> list -> {
                 ArrayNode elements = NODES.arrayNode();
                 list.forEach(element -> elements.add(jsonOf(type.asListType().elementType(), element)));

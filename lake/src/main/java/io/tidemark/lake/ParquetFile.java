@@ -73,7 +73,7 @@ final class ParquetFile implements AutoCloseable {
                     .withInputFile(file)
                     .withMetrics(ParquetUtil.fileMetrics(file, MetricsConfig.getDefault()))
                     .build());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             // Parquet has no more exact exception for a file that is cut off.
             return Optional.empty();
         }
@@ -107,7 +107,7 @@ final class ParquetFile implements AutoCloseable {
                 .filter(column -> SELDOM_REPEATED.contains(column.type().typeId()))
                 .collect(Collectors.toMap(
                         column -> TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + column.name(),
-                        column -> "false"));
+                        _ -> "false"));
     }
 
     /** Stores the file. Returns empty if it has no rows. */

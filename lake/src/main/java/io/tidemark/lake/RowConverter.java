@@ -176,7 +176,7 @@ final class RowConverter {
     private Optional<ShapedDecoder.Value> decodedKey(StoredRecord record) {
         try {
             return hasDerived ? decoder.flatMap(keys -> keys.decode(RecordPart.KEY, record)) : Optional.empty();
-        } catch (MisfitException e) {
+        } catch (MisfitException _) {
             return Optional.empty();
         }
     }

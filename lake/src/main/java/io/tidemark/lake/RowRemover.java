@@ -252,7 +252,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
                 .filter(header -> DeadLetterNames.QUEUE_ORIGIN.topic().equals(header.get(0, String.class)))
                 .flatMap(header -> Stream.ofNullable(header.get(1, ByteBuffer.class)))
                 .map(name -> StandardCharsets.UTF_8.decode(name.duplicate()).toString())
-                .reduce(stored.topic().value(), (earlier, later) -> later);
+                .reduce(stored.topic().value(), (_, later) -> later);
     }
 
     private RowRemoval save(RowRemoval request) {

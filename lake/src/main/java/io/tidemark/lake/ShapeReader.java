@@ -75,7 +75,7 @@ final class ShapeReader {
     List<String> fill(Row row, Mapping mapping, String json) {
         try {
             follow(mapping, row, json);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The text is in memory, so it has exceeded a limit of the parser. One record must not stop the table.
             notes.clear();
             misfit(name + ": a name or a number is too long");

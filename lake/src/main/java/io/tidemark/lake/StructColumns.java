@@ -60,7 +60,7 @@ final class StructColumns {
 
     /** For the fields of a struct. */
     StructColumns(String path, Types.StructType struct, ColumnTags tags) {
-        this(path + ".", struct, tags, "", name -> true);
+        this(path + ".", struct, tags, "", _ -> true);
     }
 
     /**
@@ -102,7 +102,7 @@ final class StructColumns {
 
     /** Returns the new name for a column with a reserved one. Changes the tags, so that its field still finds it. */
     static String rename(Types.StructType row, String reserved, ColumnTags tags) {
-        String name = new StructColumns("", row, tags, "", any -> true).freeName(reserved + AFTER_RESERVED);
+        String name = new StructColumns("", row, tags, "", _ -> true).freeName(reserved + AFTER_RESERVED);
         tags.move(reserved, name);
         String beside = BESIDE + " " + reserved + " ";
         for (Types.NestedField column : row.fields()) {
@@ -145,9 +145,9 @@ final class StructColumns {
         fields.forEach((name, field) -> {
             tagsOf(field)
                     .forEach(tag ->
-                            byTag.computeIfAbsent(tag, any -> new ArrayList<>()).add(name));
+                            byTag.computeIfAbsent(tag, _ -> new ArrayList<>()).add(name));
             Stream.concat(Stream.of(name), field.ids().stream())
-                    .forEach(id -> byName.computeIfAbsent(columnNameOf(id), any -> new ArrayList<>())
+                    .forEach(id -> byName.computeIfAbsent(columnNameOf(id), _ -> new ArrayList<>())
                             .add(name));
         });
         Map<String, List<Column>> primaries = new HashMap<>();
@@ -163,7 +163,7 @@ final class StructColumns {
                     .findFirst()
                     .or(() -> claims.stream().findFirst())
                     .ifPresentOrElse(
-                            name -> primaries.computeIfAbsent(name, any -> new ArrayList<>())
+                            name -> primaries.computeIfAbsent(name, _ -> new ArrayList<>())
                                     .add(column),
                             () -> free.put(column.name(), column));
         });

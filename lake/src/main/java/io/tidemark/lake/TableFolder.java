@@ -49,7 +49,7 @@ final class TableFolder {
     private Optional<TableMetadata> read(String file) {
         try {
             return Optional.of(TableMetadataParser.read(files, file));
-        } catch (NotFoundException | IllegalArgumentException e) {
+        } catch (NotFoundException | IllegalArgumentException _) {
             return Optional.empty();
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof JsonProcessingException) {

@@ -88,7 +88,7 @@ final class TableOpener {
                     "The table's files in " + location + " are missing. Restore them, or drop the table."));
             tables.requestUnfinishedErasures(topic);
             table.create(topic, location, LogCopier.offsetsOf(partitions, topic));
-            reported.ifPresent(file -> LOG.atWarn()
+            reported.ifPresent(_ -> LOG.atWarn()
                     .addKeyValue("table", stored.name())
                     .log("the files of a table are missing, so the topic is copied again"));
         } else if (!load(stored).exists()) {
@@ -124,7 +124,7 @@ final class TableOpener {
         try {
             return IcebergTable.liveFiles(metadata, catalog.files()).stream()
                     .allMatch(file -> names.contains(OrphanSweep.nameOf(file.location())));
-        } catch (NotFoundException e) {
+        } catch (NotFoundException _) {
             return false;
         }
     }

@@ -63,7 +63,7 @@ final class TimeColumns {
     static TableLayout replaced(TableLayout layout, TypeUtil.NextID ids) {
         return toStrings(
                 layout,
-                (path, column) -> true,
+                (_, _) -> true,
                 column -> TypeUtil.assignFreshIds(Types.StructType.of(column), ids)
                         .asStructType()
                         .fields()

@@ -299,7 +299,7 @@ class ColumnRepairTest {
     @Exhaustive
     @Nightly
     void stopBeforeEachWriteLosesNoValue() {
-        forEachStep(this::requestRepair, Step::isWrite, step -> {
+        forEachStep(this::requestRepair, Step::isWrite, _ -> {
             throw new IllegalStateException("the process has stopped");
         });
     }
@@ -330,7 +330,7 @@ class ColumnRepairTest {
 
     private Consumer<Step> once(Runnable rival) {
         AtomicInteger lastLake = new AtomicInteger(-1);
-        return step -> {
+        return _ -> {
             if (lastLake.getAndSet(folders) != folders) {
                 rival.run();
             }

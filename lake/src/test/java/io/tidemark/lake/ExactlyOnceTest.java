@@ -184,7 +184,7 @@ class ExactlyOnceTest {
             try {
                 failedRuns +=
                         lake.process(faulty).run(() -> true).failedTables().size();
-            } catch (IllegalStateException | CommitStateUnknownException e) {
+            } catch (IllegalStateException | CommitStateUnknownException _) {
                 assertThat(steps.get(number).name())
                         .as("only the list of jobs fails a run")
                         .startsWith("store");

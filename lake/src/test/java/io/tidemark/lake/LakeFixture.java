@@ -194,7 +194,7 @@ final class LakeFixture {
     }
 
     Table table() {
-        return new BaseTable(catalog().open(ORDERS), ORDERS, report -> {});
+        return new BaseTable(catalog().open(ORDERS), ORDERS, _ -> {});
     }
 
     /** Commits what a DELETE in Athena leaves. */

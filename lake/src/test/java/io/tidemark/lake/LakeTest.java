@@ -511,7 +511,7 @@ class LakeTest {
     void backlogOfOneTableDoesNotHoldUpAnother() {
         lake.create(ORDERS, 1, "");
         lake.create("small", 1, "");
-        IntStream.range(0, 6).forEach(i -> lake.append(0, "a"));
+        IntStream.range(0, 6).forEach(_ -> lake.append(0, "a"));
         lake.append("small", 0, List.of(LakeFixture.record(1, "x")));
 
         lake.process(new Lake.Limits(1, 1)).run(() -> lake.files("orders/data").size() < 3);

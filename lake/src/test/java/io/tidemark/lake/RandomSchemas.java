@@ -69,7 +69,7 @@ final class RandomSchemas {
 
     Node record(int depth) {
         List<Field> fields = IntStream.rangeClosed(0, random.nextInt(3))
-                .mapToObj(any -> field(depth - 1))
+                .mapToObj(_ -> field(depth - 1))
                 .toList();
         return new Node("record", "R" + ++lastNumber, List.of(), fields);
     }

@@ -34,7 +34,7 @@ class ReleasedTableTest {
 
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             Clock clock = sample.clock();
-            RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
+            RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run);
             TestProcess log = new TestProcess(store.objects(), store.items(), environment);
 
             LakeReport report = new Lake(log.services(), catalog, clock).run(() -> true);
@@ -52,7 +52,7 @@ class ReleasedTableTest {
         List<String> rows = new ArrayList<>();
 
         LakeFixture.forEachRow(
-                new BaseTable(catalog.open("offers"), "offers", report -> {}),
+                new BaseTable(catalog.open("offers"), "offers", _ -> {}),
                 row -> rows.add(row.getField("id") + " " + row.getField("city") + " " + row.getField("note")));
 
         assertThat(rows).containsExactlyInAnyOrder("1 Oslo null", "2 Bern null", "3 Riga new");
@@ -62,7 +62,7 @@ class ReleasedTableTest {
     private static List<List<Object>> rows(DirectoryCatalog catalog) {
         List<List<Object>> rows = new ArrayList<>();
         LakeFixture.forEachRow(
-                new BaseTable(catalog.open(SampleWriter.VISITS), SampleWriter.VISITS, report -> {}),
+                new BaseTable(catalog.open(SampleWriter.VISITS), SampleWriter.VISITS, _ -> {}),
                 row -> rows.add(List.of(
                         row.getField("kafka_offset"),
                         ((OffsetDateTime) row.getField("kafka_timestamp"))

@@ -57,11 +57,11 @@ class SchemaChangesPropertyTest {
         List<Version> versions = acceptedVersions(lake, format, schemas);
         List<Version> order = new ArrayList<>(versions);
         // Some versions have no record in their turn, and old producers go on.
-        order.subList(1, order.size()).removeIf(any -> random.nextInt(4) == 0);
+        order.subList(1, order.size()).removeIf(_ -> random.nextInt(4) == 0);
         random.ints(VERSIONS, 0, versions.size()).forEach(i -> order.add(versions.get(i)));
         List<Written> written = order.stream()
                 .flatMap(version ->
-                        IntStream.range(0, 4).mapToObj(any -> new Written(version, schemas.value(version.root()))))
+                        IntStream.range(0, 4).mapToObj(_ -> new Written(version, schemas.value(version.root()))))
                 .toList();
 
         lake.append(

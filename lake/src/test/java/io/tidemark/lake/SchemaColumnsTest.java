@@ -207,7 +207,7 @@ class SchemaColumnsTest {
                 .isEqualTo("s %1$s, l list<%1$s>, m map<string, %1$s>, a long", "struct<x long, element long>");
         assertThat(rows()).isEqualTo(expected);
 
-        IntStream.range(0, 7).forEach(i -> copy(third));
+        IntStream.range(0, 7).forEach(_ -> copy(third));
         assertThat(lake.liveFiles()).hasSize(1);
         assertThat(rows().subList(0, 4)).isEqualTo(expected);
     }

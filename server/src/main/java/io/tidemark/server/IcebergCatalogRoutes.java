@@ -42,7 +42,7 @@ record IcebergCatalogRoutes(TableRegistry tables, ObjectStore objects) {
 
     Map<String, RouteHandler> byId() {
         return Map.of(
-                "getCatalogConfig", request -> ApiReply.json(200, config()),
+                "getCatalogConfig", _ -> ApiReply.json(200, config()),
                 "listCatalogNamespaces", IcebergCatalogRoutes::listNamespaces,
                 "getCatalogNamespace", IcebergCatalogRoutes::getNamespace,
                 "checkCatalogNamespace",
@@ -153,7 +153,7 @@ record IcebergCatalogRoutes(TableRegistry tables, ObjectStore objects) {
     private static Optional<Bytes> localFile(Path path) {
         try (InputStream file = Files.newInputStream(path)) {
             return Optional.of(Bytes.wrap(file.readNBytes(MAX_METADATA_BYTES + 1)));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

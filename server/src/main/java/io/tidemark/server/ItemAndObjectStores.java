@@ -161,7 +161,7 @@ public record ItemAndObjectStores(
                             .map(copy -> "; a copy of the item files is in " + copy)
                             .orElse(""));
         }
-        migration.run(Migration.Mode.UNPACED, progress -> {}).damaged().forEach(LOG::error);
+        migration.run(Migration.Mode.UNPACED, _ -> {}).damaged().forEach(LOG::error);
     }
 
     /**

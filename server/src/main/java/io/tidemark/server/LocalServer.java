@@ -143,7 +143,7 @@ public final class LocalServer implements AutoCloseable {
             throw e;
         }
         try {
-            open("--port", options.port(), port -> server.listener.listen());
+            open("--port", options.port(), _ -> server.listener.listen());
             return server;
         } catch (StartupException e) {
             server.close();
@@ -161,7 +161,7 @@ public final class LocalServer implements AutoCloseable {
         ServerHeap heap = options.heap(security.isPresent());
         ItemStore items = storeMetrics.metered(stores.items());
         Optional<InMemoryTimeIndex> memoryIndex =
-                stores.embedded().map(owned -> new InMemoryTimeIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
+                stores.embedded().map(_ -> new InMemoryTimeIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
         Optional<InMemoryTimeIndexFile> memoryIndexFile = options.location() instanceof StorageBackend.Directory directory
                 ? memoryIndex.map(index -> new InMemoryTimeIndexFile(directory.path().resolve("time-steps"), index))
                 : Optional.empty();
@@ -421,7 +421,7 @@ public final class LocalServer implements AutoCloseable {
             if (!threads.awaitTermination(STORE_CALL_GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.info("shutdown timed out while waiting for store calls");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

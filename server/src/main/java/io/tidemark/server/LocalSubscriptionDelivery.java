@@ -148,7 +148,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private void run(Runnable task) {
         try {
             threads.execute(task);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             LOG.debug("the server is shutting down; the delivery will run after the next start");
         }
     }
@@ -163,7 +163,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
             if (!threads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("shutdown timed out while waiting for deliveries");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -46,7 +46,7 @@ final class QueueEventMetrics implements QueueEvent.Listener {
         Map<QueueEvent, CounterDataPoint> series = byQueue.size() < MAX_QUEUES || byQueue.containsKey(queue)
                 ? byQueue.computeIfAbsent(
                         queue,
-                        absent -> series(queue.group().value(), queue.topic().value()))
+                        _ -> series(queue.group().value(), queue.topic().value()))
                 : series(OTHERS, OTHERS);
         Objects.requireNonNull(series.get(event)).inc(offsets);
     }

@@ -57,7 +57,7 @@ final class ScheduledFunctionInvoker implements AutoCloseable {
             if (!timer.awaitStop(STOP_TIMEOUT)) {
                 LOG.warn("shutdown timed out while waiting for a scheduled run, function={}", function.name());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

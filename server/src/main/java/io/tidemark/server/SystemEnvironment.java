@@ -56,7 +56,7 @@ public record SystemEnvironment(RuntimeEnvironment storage, BackgroundFailures f
     public ThreadFactory threads(String name) {
         return task -> {
             Thread thread = new DaemonThreadFactory(name).newThread(task);
-            thread.setUncaughtExceptionHandler((ended, failure) -> failures.report(name, failure));
+            thread.setUncaughtExceptionHandler((_, failure) -> failures.report(name, failure));
             return thread;
         };
     }

@@ -111,7 +111,7 @@ final class InMemoryTimeIndexIT {
     }
 
     private LocalServer start() throws StartupException {
-        FaultInjector calls = new FaultInjector().local().beforeEach((call, number) -> count(call));
+        FaultInjector calls = new FaultInjector().local().beforeEach((call, _) -> count(call));
         return LocalServer.start(
                 ServerOptions.DEFAULT
                         .withPort(0)

@@ -218,7 +218,7 @@ class LocalSubscriptionDeliveryIT {
             NewRecord tea = new NewRecord(0, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
             TestEnvironment.value(TopicEnvironment.produce(log, 0, BatchWriter.plain(List.of(tea), Optional.empty())));
             SubscriptionService subscriptions = log.subscriptions();
-            SubscriberInvoker killed = (function, records) -> {
+            SubscriberInvoker killed = (_, _) -> {
                 throw new IllegalStateException("killed");
             };
             List<SubscriptionAndPartition> due = new CopyOnWriteArrayList<>();

@@ -38,7 +38,7 @@ final class ReadinessIT {
     private static boolean isOpen(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.getLocalPort() != port; // Linux can connect a socket to itself
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

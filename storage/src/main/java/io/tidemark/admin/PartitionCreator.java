@@ -66,7 +66,7 @@ final class PartitionCreator {
                     .then(item -> checked(item, partitionCount))
                     .then(item -> checkSubscribed(
                                     item.topic().withPartitions(partitionCount), 0, maxSubscribedPartitions)
-                            .map(valid -> item));
+                            .map(_ -> item));
             if (found instanceof ResultOrError.Failure<TopicItem> refused) {
                 return ResultOrError.failure(refused.details());
             }

@@ -24,7 +24,7 @@ final class TableConfigRules {
     /** Returns the new topic, or INVALID_CONFIG. */
     ResultOrError<Topic> checkNew(Topic topic) {
         return checkChange(topic.withConfig(TopicConfig.DEFAULTS), topic.config())
-                .map(config -> topic);
+                .map(_ -> topic);
     }
 
     /** Returns {@code wanted}, or INVALID_CONFIG. Reads the store only if a table config changes. */

@@ -70,7 +70,7 @@ public final class TopicAdmin {
     public ResultOrError<Topic> create(NewTopic request) {
         return TopicName.parse(request.name())
                 .then(TopicAdmin::changeable)
-                .then(name -> limit.ifWithinLimit(() -> createInternal(request)));
+                .then(_ -> limit.ifWithinLimit(() -> createInternal(request)));
     }
 
     /**
@@ -102,7 +102,7 @@ public final class TopicAdmin {
 
     /** Returns the topic that {@link #create} would create now, or its error. Creates nothing. */
     public ResultOrError<Topic> validate(NewTopic request) {
-        return TopicName.parse(request.name()).then(TopicAdmin::changeable).then(name -> creation.validate(request));
+        return TopicName.parse(request.name()).then(TopicAdmin::changeable).then(_ -> creation.validate(request));
     }
 
     /**
@@ -114,7 +114,7 @@ public final class TopicAdmin {
      *     REQUEST_TIMED_OUT
      */
     public ResultOrError<Topic> grow(TopicName name, int partitionCount, boolean validateOnly) {
-        return grow(name, partitionCount, validateOnly, before -> {});
+        return grow(name, partitionCount, validateOnly, _ -> {});
     }
 
     /** @param guard sees the topic before it grows, and can throw. Its last call is just before the commit. */
@@ -221,7 +221,7 @@ public final class TopicAdmin {
      *     twice, REQUEST_TIMED_OUT
      */
     public ResultOrError<Topic> alterConfigs(TopicName name, List<TopicConfigChange> changes) {
-        return alterConfigs(name, topic -> ResultOrError.of(changes));
+        return alterConfigs(name, _ -> ResultOrError.of(changes));
     }
 
     /** Returns what {@link #alterConfigs(TopicName, List)} would return, but changes nothing. */

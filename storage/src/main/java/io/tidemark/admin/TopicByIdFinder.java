@@ -85,7 +85,7 @@ final class TopicByIdFinder {
         }
         List<Topic> all = store.all();
         all.forEach(cache::forgetIfOutdatedBy);
-        listed = all.stream().collect(Collectors.toUnmodifiableMap(Topic::id, Topic::name, (first, second) -> second));
+        listed = all.stream().collect(Collectors.toUnmodifiableMap(Topic::id, Topic::name, (_, second) -> second));
         lastList = clock.instant();
     }
 }

@@ -45,7 +45,7 @@ final class TopicDeleter {
      * interrupted by a crash, finishes that deletion.
      */
     ResultOrError<Topic> delete(TopicName name) {
-        return delete(name, id -> true);
+        return delete(name, _ -> true);
     }
 
     /**

@@ -58,7 +58,7 @@ public final class ConcurrentWriteBatcher<Q, R> {
 
     /** Creates a batcher that runs one commit at a time. Each commit takes all waiting requests. */
     public ConcurrentWriteBatcher(Function<List<Q>, List<Supplier<R>>> commit) {
-        this(new CommitLimits<>(1, request -> 0, 0), CompletableFuture::join, commit);
+        this(new CommitLimits<>(1, _ -> 0, 0), CompletableFuture::join, commit);
     }
 
     /**

@@ -22,7 +22,7 @@ public final class LruCache<K, V> {
 
     /** Creates a cache for entries of a small, fixed size, such as an id and a time. A small heap holds fewer of them. */
     public LruCache(int maxEntries) {
-        this(Math.min(maxEntries, HeapShare.SMALL_CACHE.bytes() / SMALL_ENTRY_BYTES), value -> 1);
+        this(Math.min(maxEntries, HeapShare.SMALL_CACHE.bytes() / SMALL_ENTRY_BYTES), _ -> 1);
     }
 
     /** Creates a cache with a maximum total size of its values. The size of a value must not change. */

@@ -70,7 +70,7 @@ public final class ParallelTaskRunner {
     public static void submit(Executor executor, Runnable task) {
         try {
             executor.execute(task);
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
             // the executor cannot start another thread, so the calling thread will run this task
         }
     }
@@ -87,7 +87,7 @@ public final class ParallelTaskRunner {
                 } catch (ExecutionException e) {
                     failures.add(e.getCause() == null ? e : e.getCause());
                     break;
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
                 }
             }

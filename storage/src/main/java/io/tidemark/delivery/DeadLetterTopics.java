@@ -136,7 +136,7 @@ public final class DeadLetterTopics {
         Bytes batch = BatchWriter.plain(deadLetters, Optional.empty());
         ResultOrError<BatchAppendResult> answer = tryToAppend(topic, batch);
         boolean isMissing = answer.hasError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
-        return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, batch)) : answer;
+        return isMissing ? createTopic(topic).then(_ -> tryToAppend(topic, batch)) : answer;
     }
 
     private ResultOrError<BatchAppendResult> tryToAppend(TopicName topic, Bytes batch) {
@@ -160,7 +160,7 @@ public final class DeadLetterTopics {
             StoredRecord first = new StoredRecord(
                     record.offset(), record.timestampMs(), record.key(), record.value(), withoutOurs(record.headers()));
             return new DeliveredRecord(source, offset, deadLetter.timestampType(), first);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // the origin headers are missing or invalid: a client wrote this record directly to the dead-letter topic
             return deadLetter;
         }

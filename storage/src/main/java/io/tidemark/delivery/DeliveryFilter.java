@@ -8,7 +8,7 @@ import java.util.List;
 @FunctionalInterface
 public interface DeliveryFilter {
     /** Stands for a subscription without filters. */
-    DeliveryFilter ALL = record -> Verdict.MATCHES;
+    DeliveryFilter ALL = _ -> Verdict.MATCHES;
 
     enum Verdict {
         MATCHES,
@@ -23,7 +23,7 @@ public interface DeliveryFilter {
     @FunctionalInterface
     interface Compiler {
         /** Refuses all patterns, so that a process that cannot apply them delivers nothing past them. */
-        Compiler NONE = patterns -> SubscriptionCreator.refused("Only a server or a function can apply filters.");
+        Compiler NONE = _ -> SubscriptionCreator.refused("Only a server or a function can apply filters.");
 
         /** Returns the filter, or an error that says which pattern is wrong. */
         ResultOrError<DeliveryFilter> compile(List<String> patterns);

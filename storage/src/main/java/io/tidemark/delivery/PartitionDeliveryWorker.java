@@ -419,7 +419,7 @@ record PartitionDeliveryWorker(
                 case FetchedBatches found -> {
                     AtomicBoolean differs = new AtomicBoolean(offset >= found.lastStableOffset());
                     found.batches()
-                            .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                            .forEach(batch -> batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, _) -> {
                                 boolean isSame = record.timestampMs() == copy.timestampMs()
                                         && record.value().equals(copy.value());
                                 differs.set(record.offset() == offset && !isSame);

@@ -61,7 +61,7 @@ public record SubscriptionCreator(
     public static ResultOrError<Settings> check(SubscriptionRequest request) {
         return nameOf(request)
                 .then(name -> deadLetterName(request, name))
-                .then(deadLetters -> checked(settings(request, request.start().orElse(Settings.LATEST))));
+                .then(_ -> checked(settings(request, request.start().orElse(Settings.LATEST))));
     }
 
     private static ResultOrError<SubscriptionName> nameOf(SubscriptionRequest request) {
@@ -87,11 +87,11 @@ public record SubscriptionCreator(
         Settings settings = settings(request, start);
         return checked(settings)
                 .then(this::checkFilters)
-                .then(valid -> existing.isPresent()
+                .then(_ -> existing.isPresent()
                         ? ResultOrError.of(topic)
                         : checkStart(start, environment.clock())
-                                .then(past -> topics.checkSubscribedPartitions(topic, maxPartitions)))
-                .then(valid -> deadLetterTopic(request, name))
+                                .then(_ -> topics.checkSubscribedPartitions(topic, maxPartitions)))
+                .then(_ -> deadLetterTopic(request, name))
                 .then(deadLetters -> complete(
                         existing,
                         new Subscription(
@@ -156,7 +156,7 @@ public record SubscriptionCreator(
     private ResultOrError<Settings> checkFilters(Settings settings) {
         return settings.filters().isEmpty()
                 ? ResultOrError.of(settings)
-                : filters.compile(settings.filters()).map(valid -> settings);
+                : filters.compile(settings.filters()).map(_ -> settings);
     }
 
     /** Refuses a start in the future, because a new subscription or queue would get the records before it too. */
@@ -171,7 +171,7 @@ public record SubscriptionCreator(
         return deadLetterName(request, name)
                 .then(deadLetterTopic -> deadLetterTopic.isEmpty()
                         ? ResultOrError.of(deadLetterTopic)
-                        : deadLetters.createTopic(deadLetterTopic.get()).map(created -> deadLetterTopic));
+                        : deadLetters.createTopic(deadLetterTopic.get()).map(_ -> deadLetterTopic));
     }
 
     private static ResultOrError<Optional<TopicName>> deadLetterName(

@@ -44,7 +44,7 @@ record SubscriptionDeliveryStarter(
      * @param start starts one delivery asynchronously
      */
     void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
-        heads.readAll(changed).forEach((partition, head) -> wake(partition, head, start, cursor -> {}));
+        heads.readAll(changed).forEach((partition, head) -> wake(partition, head, start, _ -> {}));
     }
 
     /**
@@ -87,7 +87,7 @@ record SubscriptionDeliveryStarter(
         try {
             Map<PartitionId, PartitionHead> found = heads.readAll(partitions);
             return partition -> Optional.ofNullable(found.get(partition));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return heads::read;
         }
     }

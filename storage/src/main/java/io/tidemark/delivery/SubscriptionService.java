@@ -170,8 +170,8 @@ public final class SubscriptionService {
         Map<Integer, SubscriptionStatus.Progress> partitions = new ConcurrentSkipListMap<>();
         creation.forEachPartition(
                 topic,
-                number -> read(subscription, number, (progress, log) -> progress)
-                        .or(() -> subscription.replay().map(any -> SubscriptionStatus.Progress.unstarted(number)))
+                number -> read(subscription, number, (progress, _) -> progress)
+                        .or(() -> subscription.replay().map(_ -> SubscriptionStatus.Progress.unstarted(number)))
                         .ifPresent(found -> partitions.put(number, found)));
         return new SubscriptionStatus(subscription, List.copyOf(partitions.values()), deadLetters(subscription));
     }
@@ -433,7 +433,7 @@ public final class SubscriptionService {
     public ResultOrError<SubscriptionStatus> replay(
             TopicName topic, String name, Replay.Selection wanted, boolean restarts) {
         return filters.of(List.of(), wanted.conditions())
-                .then(valid -> topics.describe(topic))
+                .then(_ -> topics.describe(topic))
                 .then(found -> find(found, name)
                         .then(owner -> replays.start(
                                 found,

@@ -50,7 +50,7 @@ record AttributeReader(String name, Item item) {
     }
 
     Optional<String> optionalText(AttributePath attribute) {
-        return item.attribute(attribute.attribute()).map(value -> text(attribute.attribute()));
+        return item.attribute(attribute.attribute()).map(_ -> text(attribute.attribute()));
     }
 
     Bytes bytes(String attribute) {

@@ -118,7 +118,7 @@ public sealed interface BatchLocations {
                         attributes.number(FIRST_OFFSET),
                         new ObjectId(attributes.bytes(OBJECT)),
                         attributes.item().attribute(FRAMES).isPresent() ? withFrames(spans, attributes) : spans);
-            } catch (BufferUnderflowException | IllegalArgumentException e) {
+            } catch (BufferUnderflowException | IllegalArgumentException _) {
                 throw attributes.damaged(SPANS, "a list of spans in an object");
             }
         }
@@ -134,7 +134,7 @@ public sealed interface BatchLocations {
                     }
                     framed.add(span.in(frames));
                 }
-            } catch (BufferUnderflowException | IllegalArgumentException e) {
+            } catch (BufferUnderflowException | IllegalArgumentException _) {
                 throw attributes.damaged(FRAMES, "a list of the frames around its spans");
             }
             return framed;
@@ -188,6 +188,6 @@ public sealed interface BatchLocations {
         return attributes
                 .item()
                 .attribute(InPage.REFERENCES)
-                .map(any -> new InPage(BatchReference.unpackUntil(attributes.bytes(InPage.REFERENCES), isEnough)));
+                .map(_ -> new InPage(BatchReference.unpackUntil(attributes.bytes(InPage.REFERENCES), isEnough)));
     }
 }

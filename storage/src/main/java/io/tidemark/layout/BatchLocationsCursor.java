@@ -44,7 +44,7 @@ public record BatchLocationsCursor(long indexVersion, long next) {
                     .filter(cursor -> cursor.indexVersion() == version)
                     .map(cursor -> Math.max(first, cursor.next()))
                     .orElse(first);
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             return first;
         }
     }

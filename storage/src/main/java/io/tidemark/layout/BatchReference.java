@@ -226,7 +226,7 @@ public sealed interface BatchReference {
     }
 
     static List<BatchReference> unpackAll(Bytes packed) {
-        return unpackUntil(packed, maxTimestampMs -> false);
+        return unpackUntil(packed, _ -> false);
     }
 
     /** Decodes references, and stops after the first one whose largest timestamp satisfies {@code isEnough}. */
@@ -241,7 +241,7 @@ public sealed interface BatchReference {
                     break;
                 }
             }
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             throw new UnreadableItemException("a damaged batch reference: " + packed);
         }
         return references;

@@ -63,7 +63,7 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
         try {
             return new CompactionCursor(
                     attributes.number(CLEANED), attributes.number(SCAN_END), attributes.number(NEXT), producers);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw attributes.damaged(SCAN_END, "the end of a range of offsets");
         }
     }
@@ -91,7 +91,7 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
                 before += Varints.getUnsigned(buffer);
                 producers.add(before);
             }
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException _) {
             throw attributes.damaged(PRODUCERS, "a list of producer ids");
         }
         return producers;

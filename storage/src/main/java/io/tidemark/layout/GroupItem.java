@@ -111,7 +111,7 @@ public record GroupItem(Group group, long revision) {
         Set<String> firstQueues =
                 digests == null || digests.isEmpty() ? Set.of() : Set.copyOf(List.of(digests.split(",", -1)));
         GroupConfig config = GroupConfig.ofStored(configs)
-                .orElseThrow(refusal -> attributes.damaged(CONFIGS.attribute(), "a map of valid configs"));
+                .orElseThrow(_ -> attributes.damaged(CONFIGS.attribute(), "a map of valid configs"));
         try {
             Map<TopicId, QueueEntry> queues = attributes.map(QUEUES).entrySet().stream()
                     .map(entry -> unpack(attributes, TopicId.parse(entry.getKey()), entry.getValue()))

@@ -74,7 +74,7 @@ public record IdleProducerItem(long producerId, ProducerState state, Instant off
                     Long.parseLong(key.sortKey().substring(PREFIX.length())),
                     state,
                     Instant.ofEpochMilli(attributes.number(OFFLOADED_AT)));
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             throw attributes.damaged(STATE.attribute(), "a packed producer");
         }
     }

@@ -105,7 +105,7 @@ public record KeyFileList(String topic, long merged, List<KeyFile> files, Option
                             unpack(read),
                             empty.stored()))
                     .orElse(empty);
-        } catch (UnreadableItemException | IllegalArgumentException | BufferUnderflowException e) {
+        } catch (UnreadableItemException | IllegalArgumentException | BufferUnderflowException _) {
             return empty;
         }
     }

@@ -453,7 +453,7 @@ public record LogSegment(
                 before = new Block(baseOffset, position, maxTimestampMs, records, storedBytes);
                 blocks.add(before);
             }
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException _) {
             throw attributes.damaged(BLOCKS, "a list of blocks");
         }
         return blocks;

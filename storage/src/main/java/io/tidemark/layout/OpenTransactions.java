@@ -93,7 +93,7 @@ public record OpenTransactions(
             }
             try {
                 offsets.put(ProducerAndTransactionNumber.parse(name), offset.value());
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw attributes.damaged(attribute + "." + name, "a transaction");
             }
         });

@@ -108,7 +108,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
                     Math.toIntExact(attributes.number(TO)),
                     attributes.text(AFTER.attribute()),
                     attributes.number(DONE) != 0);
-        } catch (IllegalArgumentException | ArithmeticException e) {
+        } catch (IllegalArgumentException | ArithmeticException _) {
             throw attributes.damaged(FROM.attribute(), "the first key prefix of a range");
         }
     }

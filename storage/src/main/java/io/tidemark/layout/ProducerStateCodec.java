@@ -116,7 +116,7 @@ public final class ProducerStateCodec {
                     : Optional.empty();
             try {
                 producers.put(parse(name), unpack(blob.value(), newest));
-            } catch (BufferUnderflowException | IllegalArgumentException e) {
+            } catch (BufferUnderflowException | IllegalArgumentException _) {
                 throw attributes.damaged(STATES + "." + name, "a packed producer");
             }
         });

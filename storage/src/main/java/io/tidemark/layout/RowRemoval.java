@@ -103,7 +103,7 @@ public record RowRemoval(
         AttributeReader read = ItemFormatVersion.read("removal of rows of the topic " + topic, item);
         Bytes hash = read.bytes("hash");
         List<Long> ends = TableItem.offsets(read.text("ends"));
-        Optional<String> origin = item.attribute("origin").map(value -> read.text("origin"));
+        Optional<String> origin = item.attribute("origin").map(_ -> read.text("origin"));
         return new RowRemoval(
                 topic,
                 hash,

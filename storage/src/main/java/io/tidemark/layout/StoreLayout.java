@@ -73,7 +73,7 @@ public final class StoreLayout {
         Optional<SweepItem> last;
         try {
             last = SweepItem.read(items);
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             last = Optional.empty();
         }
         Instant begun = last.map(item -> item.cursor().begunAt()).orElse(Instant.EPOCH);

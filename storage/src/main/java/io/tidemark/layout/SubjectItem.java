@@ -123,7 +123,7 @@ public record SubjectItem(Subject subject, long revision, List<Long> tokens) {
                     unpackAll(attributes.bytes(TOKENS), ByteBuffer::getLong));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
-        } catch (BufferUnderflowException e) {
+        } catch (BufferUnderflowException _) {
             throw new UnreadableItemException(attributes.name() + ": its versions or tokens are truncated");
         }
     }

@@ -279,10 +279,10 @@ public record Subscription(
                         item.attribute(DECODES.attribute()).isPresent(),
                         hasFilters ? filters(attributes) : List.of(),
                         item.attribute(BATCH_WINDOW.attribute())
-                                .map(present -> Duration.ofMillis(attributes.number(BATCH_WINDOW)))
+                                .map(_ -> Duration.ofMillis(attributes.number(BATCH_WINDOW)))
                                 .orElse(Duration.ZERO)),
                 item.attribute(DEAD_LETTERS.attribute())
-                        .map(present -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
+                        .map(_ -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
                 attributes.number(PAUSED) != 0,
                 attributes.number(INCARNATION_ID),
                 isReplay ? Optional.of(replay(attributes)) : Optional.empty());

@@ -257,7 +257,7 @@ public record SubscriptionCursor(
                 attributes.number(SUBSCRIPTION),
                 attributes.number(NEXT),
                 state(attributes),
-                item.attribute(HOLDER).map(held -> new Lease(attributes.number(HOLDER), time(attributes, LEASE_END))),
+                item.attribute(HOLDER).map(_ -> new Lease(attributes.number(HOLDER), time(attributes, LEASE_END))),
                 new Attempts(
                         Math.toIntExact(attributes.number(BATCH_SIZE)),
                         Math.toIntExact(attributes.number(TRIES)),
@@ -270,7 +270,7 @@ public record SubscriptionCursor(
                         attributes.number(DEAD),
                         item.attribute(HANDLED).isPresent() ? attributes.number(HANDLED) : 0,
                         item.attribute(UNCOMPARED).isPresent() ? attributes.number(UNCOMPARED) : 0),
-                item.attribute(UNTIL).map(present -> attributes.number(UNTIL)),
+                item.attribute(UNTIL).map(_ -> attributes.number(UNTIL)),
                 attributes.number(REVISION));
     }
 

@@ -241,9 +241,9 @@ public record SwapItem(
         }
         return new SwapItem(
                 read.number(REVISION),
-                item.attribute(RESULT).map(any -> decodeSwap(partition, read)),
+                item.attribute(RESULT).map(_ -> decodeSwap(partition, read)),
                 new Passes(
-                        item.attribute(PASS).map(any -> CompactionCursor.decode(key, new Item(read.map(PASS)))),
+                        item.attribute(PASS).map(_ -> CompactionCursor.decode(key, new Item(read.map(PASS)))),
                         read.number("horizon"),
                         read.number("horizonEnd")),
                 new Settling(read.number("settled"), read.number("noted"), read.number("notedAt")),

@@ -36,6 +36,6 @@ public record SweepItem(OrphanSweepCursor cursor, Optional<Long> notedMs) {
     static SweepItem decode(Item item) {
         return new SweepItem(
                 OrphanSweepCursor.decode(item),
-                item.attribute(NOTED).map(any -> new AttributeReader("sweep cursor", item).number(NOTED)));
+                item.attribute(NOTED).map(_ -> new AttributeReader("sweep cursor", item).number(NOTED)));
     }
 }

@@ -130,7 +130,7 @@ public final class TableItem {
     public static StoredTable decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("table " + key.sortKey(), item);
         TableColumns columns = TableColumns.parse(attributes.text(COLUMNS))
-                .orElseThrow(refusal -> attributes.damaged(COLUMNS, "a declaration of columns"));
+                .orElseThrow(_ -> attributes.damaged(COLUMNS, "a declaration of columns"));
         try {
             return new StoredTable(
                     new TopicName(attributes.text(TOPIC)),
@@ -147,7 +147,7 @@ public final class TableItem {
                             new RefusedColumns(
                                     columnsOf(attributes, REFUSED),
                                     item.attribute(REPAIR.attribute())
-                                            .map(any -> Instant.ofEpochMilli(attributes.number(REPAIR)))),
+                                            .map(_ -> Instant.ofEpochMilli(attributes.number(REPAIR)))),
                             attributes.numberOrZero(ERROR_ROWS.attribute()),
                             attributes.optionalText(OBSTACLE)));
         } catch (IllegalArgumentException e) {

@@ -188,7 +188,7 @@ public record TimeIndexEntry(
     }
 
     public static TimeIndexEntry decode(ItemKey key, Item item) {
-        return decode(key, item, maxTimestampMs -> false);
+        return decode(key, item, _ -> false);
     }
 
     /**

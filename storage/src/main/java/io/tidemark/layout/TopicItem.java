@@ -131,7 +131,7 @@ public record TopicItem(Topic topic, long revision) {
                 decodeConfig(attributes),
                 Instant.ofEpochMilli(attributes.number(CREATED)),
                 item.attribute(DELETING.attribute()).isPresent(),
-                item.attribute(REPLICAS.attribute()).map(present -> Math.toIntExact(attributes.number(REPLICAS))),
+                item.attribute(REPLICAS.attribute()).map(_ -> Math.toIntExact(attributes.number(REPLICAS))),
                 item.attribute(GROWN.attribute()).isPresent());
         return new TopicItem(topic, attributes.number(REVISION));
     }

@@ -44,7 +44,7 @@ public record TransactionMaintenanceTask(TransactionalId id, Instant at) impleme
                     new TransactionalId(key.sortKey().substring(INFIX_POSITION + INFIX.length())),
                     Instant.ofEpochMilli(Long.parseLong(
                             key.sortKey().substring(PartitionMaintenanceTask.PREFIX.length(), INFIX_POSITION))));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new UnreadableItemException("due entry " + key.sortKey() + " lacks a time or transactional id");
         }
     }

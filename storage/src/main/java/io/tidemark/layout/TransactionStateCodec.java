@@ -52,7 +52,7 @@ final class TransactionStateCodec {
 
     static TransactionState decode(AttributeReader attributes) {
         return switch (attributes.text(STATE)) {
-            case Empty.TEXT -> new Empty(attributes.item().attribute(BEFORE).map(before -> before(attributes)));
+            case Empty.TEXT -> new Empty(attributes.item().attribute(BEFORE).map(_ -> before(attributes)));
             case Ongoing.TEXT -> new Ongoing(started(attributes), partitions(attributes));
             case Prepare.COMMIT -> prepare(attributes, true);
             case Prepare.ABORT -> prepare(attributes, false);
@@ -82,7 +82,7 @@ final class TransactionStateCodec {
     private static ProducerEpoch before(AttributeReader attributes) {
         try {
             return ProducerEpoch.parse(attributes.text(BEFORE));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw attributes.damaged(BEFORE, "a producer epoch");
         }
     }
@@ -97,7 +97,7 @@ final class TransactionStateCodec {
                         new PartitionId(
                                 TopicId.parse(key.substring(0, Math.max(0, separator))),
                                 Integer.parseInt(key.substring(separator + 1)))));
-            } catch (IllegalArgumentException | ClassCastException e) {
+            } catch (IllegalArgumentException | ClassCastException _) {
                 throw attributes.damaged(PARTITIONS, "a map of partitions");
             }
         });

@@ -77,7 +77,7 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
     public static Optional<ItemQueryResult.ItemWithKey> topicIn(ItemQueryResult.ItemWithKey entry) {
         return entry.item()
                 .attribute(TOPIC)
-                .map(any -> new ItemQueryResult.ItemWithKey(
+                .map(_ -> new ItemQueryResult.ItemWithKey(
                         TopicItem.key(PendingTopicPurge.decode(entry.key(), entry.item())
                                 .name()),
                         new Item(new AttributeReader("purge entry", entry.item()).map(TOPIC))));

@@ -69,7 +69,7 @@ public final class EndOfRecordsFinder {
             Optional<Long> found;
             try {
                 found = inWindow(from, to);
-            } catch (CorruptBatchException e) {
+            } catch (CorruptBatchException _) {
                 // The caller must still be able to show where a reader waits, and why.
                 return to;
             }

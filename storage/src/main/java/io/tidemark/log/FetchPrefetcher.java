@@ -98,7 +98,7 @@ public final class FetchPrefetcher {
         }
         try {
             executor.execute(() -> run(request, prefetch, scope));
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
             // The server is stopping, or cannot start a thread. Skip the prefetch: the fetch also works without it.
             remove(request, prefetch);
         }
@@ -183,7 +183,7 @@ public final class FetchPrefetcher {
 
     private Optional<ResolvedPartition> find(FetchRequest request) {
         ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
-                .then(current -> partitions.find(request.partition()));
+                .then(_ -> partitions.find(request.partition()));
         return found.toOptional();
     }
 

@@ -60,7 +60,7 @@ public record FetchedBatches(
             if (batch.isControl()) {
                 batch.transactionResult()
                         .filter(TransactionResult.ABORT::equals)
-                        .flatMap(abort -> batch.producerId())
+                        .flatMap(_ -> batch.producerId())
                         .ifPresent(aborting::remove);
             } else if (!batch.isTransactional()
                     || batch.producerId().filter(aborting::contains).isEmpty()) {

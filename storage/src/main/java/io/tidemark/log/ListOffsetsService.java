@@ -134,10 +134,10 @@ public final class ListOffsetsService {
                     duplicates.contains(asked)
                             ? DuplicatePartitionInRequestCheck.refuse(asked)
                             : OffsetFinder.check(entry.timestamp())
-                                    .then(valid -> Objects.requireNonNull(topics.get(asked.topic())))
+                                    .then(_ -> Objects.requireNonNull(topics.get(asked.topic())))
                                     .then(topic -> TopicAndPartitionFinder.find(topic, asked.partition()))
                                     .then(partition -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
-                                            .map(epoch -> partition)));
+                                            .map(_ -> partition)));
         }
         return found;
     }
@@ -146,7 +146,7 @@ public final class ListOffsetsService {
     private Map<TopicName, ResultOrError<Topic>> findTopics(List<OffsetQuery> entries) {
         Map<TopicName, List<Integer>> numbers = new HashMap<>();
         for (OffsetQuery entry : entries) {
-            numbers.computeIfAbsent(entry.partition().topic(), name -> new ArrayList<>())
+            numbers.computeIfAbsent(entry.partition().topic(), _ -> new ArrayList<>())
                     .add(entry.partition().partition());
         }
         Map<TopicName, ResultOrError<Topic>> topics = new HashMap<>();

@@ -103,11 +103,11 @@ final class LookupRound {
         }
         lookups.forEach(lookup ->
                 lookup.result = known.apply(lookup.query, lookup.partition.id()).map(ResultOrError::of));
-        together(unanswered(lookup -> true), this::readHeads);
+        together(unanswered(_ -> true), this::readHeads);
         each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findLocation);
         together(unanswered(lookup -> lookup.location.isPresent()), this::readLocations);
         each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::searchInTime);
-        unanswered(lookup -> true).forEach(this::search);
+        unanswered(_ -> true).forEach(this::search);
         return inOrder.stream()
                 .map(entry -> entry.then(lookup -> lookup.result.orElseThrow()))
                 .toList();

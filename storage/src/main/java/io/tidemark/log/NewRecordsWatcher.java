@@ -56,7 +56,7 @@ public final class NewRecordsWatcher {
     private final PartitionHeadStore heads;
     private final Clock clock;
     private final Map<PartitionId, WatchedPartition> watched = new HashMap<>();
-    private volatile Consumer<PartitionId> subscribers = partition -> {};
+    private volatile Consumer<PartitionId> subscribers = _ -> {};
 
     /** A partition with readers. Guarded by the lock of the watcher. */
     private static final class WatchedPartition {
@@ -141,7 +141,7 @@ public final class NewRecordsWatcher {
         if (found.size() < seen.size() || !register(change, found)) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> _ = change.whenComplete((done, failure) -> forget(change, found.keySet()));
+        CompletableFuture<Boolean> _ = change.whenComplete((_, _) -> forget(change, found.keySet()));
         return change;
     }
 
@@ -199,7 +199,7 @@ public final class NewRecordsWatcher {
 
     /** Returns the state of a partition that a reader uses now. A new state starts from the cached head. */
     private WatchedPartition use(PartitionId id) {
-        WatchedPartition partition = watched.computeIfAbsent(id, absent -> {
+        WatchedPartition partition = watched.computeIfAbsent(id, _ -> {
             WatchedPartition added = new WatchedPartition();
             heads.lastSeen(id).ifPresent(head -> added.see(head, false));
             return added;

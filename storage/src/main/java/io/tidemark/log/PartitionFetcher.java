@@ -87,7 +87,7 @@ public final class PartitionFetcher {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> OffsetFinder.check(timestamp)
-                        .then(valid -> find(request))
+                        .then(_ -> find(request))
                         .then(found -> beforeDamage(
                                         0,
                                         until -> reader.read(
@@ -120,7 +120,7 @@ public final class PartitionFetcher {
      * Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but first tries a head that the caller already has.
      */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found, PartitionHead head) {
-        return fetch(request, found, new FetchScope(reader, (id, fetch) -> Optional.of(head)), ByteBuffer::allocate);
+        return fetch(request, found, new FetchScope(reader, (_, _) -> Optional.of(head)), ByteBuffer::allocate);
     }
 
     /**
@@ -178,7 +178,7 @@ public final class PartitionFetcher {
 
     private ResultOrError<ResolvedPartition> find(FetchRequest request) {
         return LeaderEpochValidator.check(request.currentLeaderEpoch())
-                .then(current -> partitions.find(request.partition()));
+                .then(_ -> partitions.find(request.partition()));
     }
 
     private FetchResult read(

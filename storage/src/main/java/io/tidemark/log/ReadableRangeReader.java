@@ -27,7 +27,7 @@ public final class ReadableRangeReader {
 
     /** The end of the records stays the same as long as the offsets do. So an idle partition is searched once. */
     private final LruCache<PartitionId, ReadableRange> searched =
-            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), range -> ENTRY_BYTES);
+            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), _ -> ENTRY_BYTES);
 
     public ReadableRangeReader(TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor) {
         this.partitions = partitions;

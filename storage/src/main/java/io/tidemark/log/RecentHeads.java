@@ -8,7 +8,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface RecentHeads {
     /** Makes each fetch read the current head. */
-    RecentHeads NONE = (partition, request) -> Optional.empty();
+    RecentHeads NONE = (_, _) -> Optional.empty();
 
     /** Returns empty if the fetch must read the current head. */
     Optional<PartitionHead> find(PartitionId partition, FetchRequest request);

@@ -87,7 +87,7 @@ public final class UserIdempotencyKeys {
                     .orElse(keyless);
             if (topic.hasPartition(partition)) {
                 byPartition
-                        .computeIfAbsent(partition, number -> new ArrayList<>())
+                        .computeIfAbsent(partition, _ -> new ArrayList<>())
                         .add(entry.record());
             }
         }

@@ -219,7 +219,7 @@ final class IndexKeysStep implements MaintenanceStep {
                     if (isOver()) {
                         return false;
                     }
-                    entriesOf(file).forEachRemaining((long entry) -> {});
+                    entriesOf(file).forEachRemaining((long _) -> {});
                 }
             }
             return true;
@@ -324,7 +324,7 @@ final class IndexKeysStep implements MaintenanceStep {
         }
 
         private PrimitiveIterator.OfLong entriesOf(KeyFile file) {
-            return new KeyFileReader(objects, job.partition(), file, bytes -> {}).entriesFrom(start);
+            return new KeyFileReader(objects, job.partition(), file, _ -> {}).entriesFrom(start);
         }
 
         private KeyFileWriter newWriter() {

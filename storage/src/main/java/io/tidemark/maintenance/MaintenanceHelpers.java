@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *     for that. Throws if the start is refused.
  */
 public record MaintenanceHelpers(int max, Consumer<Instant> starter) {
-    public static final MaintenanceHelpers NONE = new MaintenanceHelpers(0, deadline -> {});
+    public static final MaintenanceHelpers NONE = new MaintenanceHelpers(0, _ -> {});
 
     /** If starts hang, the run has the rest of its time to do the work itself. */
     private static final Duration TIME_FOR_STARTS = Duration.ofSeconds(20);

@@ -94,7 +94,7 @@ final class MergeWindow {
                 && (!(range.source() instanceof BatchSource.Stored stored)
                         || cover(new ObjectRange(stored.objectKey(), stored.position(), range.sizeBytes()), maxBytes));
         if (fits) {
-            ranges.computeIfAbsent(candidate.draft(), any -> new ArrayList<>()).add(range);
+            ranges.computeIfAbsent(candidate.draft(), _ -> new ArrayList<>()).add(range);
             rangeCount++;
             batchBytes += range.sizeBytes();
         }
@@ -149,7 +149,7 @@ final class MergeWindow {
         List<Optional<Bytes>> contents;
         try {
             contents = objects.getAll(wanted);
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             // A local store refuses a damaged object. Let each partition read alone, so that only its users fail.
             return new BatchLoader(objects)::load;
         }

@@ -143,7 +143,7 @@ final class PacedItemStore extends ForwardingItemStore {
             }
             return call.get();
         };
-        return new ThrottlingRetry(environment, BACKOFF).call(paced, (failure, failures, pause) -> {
+        return new ThrottlingRetry(environment, BACKOFF).call(paced, (failure, failures, _) -> {
             pace.slowDown();
             return failures < MAX_ATTEMPTS && (isIdempotent || ThrottlingRetry.wasRefused(failure));
         });

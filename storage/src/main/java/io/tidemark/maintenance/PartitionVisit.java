@@ -114,7 +114,7 @@ final class PartitionVisit {
         try {
             Optional<PartitionHead> current = heads.read(job.partition());
             return current.isEmpty() || !positions(current.get()).equals(positions(job.head()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return false;
         }
     }

@@ -40,7 +40,7 @@ final class QueuedPartition {
         Map<PartitionId, QueuedPartition> partitions = new LinkedHashMap<>();
         for (PartitionMaintenanceTask entry : entries.stream().sorted(ORDER).toList()) {
             partitions
-                    .computeIfAbsent(entry.partition(), any -> new QueuedPartition(queue, entry))
+                    .computeIfAbsent(entry.partition(), _ -> new QueuedPartition(queue, entry))
                     .entries
                     .add(entry);
         }

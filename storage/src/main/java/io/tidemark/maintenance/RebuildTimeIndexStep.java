@@ -160,7 +160,7 @@ final class RebuildTimeIndexStep implements MaintenanceStep {
      */
     private void deleteEntriesBefore(PartitionId partition, long version) {
         for (ItemRangeQuery range : TimeIndexEntry.ofOtherVersions(partition, version, ITEMS_PER_QUERY)) {
-            for (ItemKey key : ItemIterator.each(items, range, (found, item) -> found)) {
+            for (ItemKey key : ItemIterator.each(items, range, (found, _) -> found)) {
                 if (TimeIndexEntry.version(key) < version) {
                     items.delete(key, List.of());
                 }

@@ -56,7 +56,7 @@ final class SealTailStep implements MaintenanceStep {
         Instant due = Instant.ofEpochMilli(oldest.timeMs()).plus(MAX_AGE);
         PartitionHead.Offsets offsets = job.head().offsets();
         boolean isForced =
-                isRequested && offsets.sealed() < requestedEnds.computeIfAbsent(job.partition(), any -> offsets.high());
+                isRequested && offsets.sealed() < requestedEnds.computeIfAbsent(job.partition(), _ -> offsets.high());
         if (!isForced && offsets.erased() <= offsets.sealed() && due.isAfter(job.now())) {
             return MaintenanceStepResult.idleUntil(due);
         }

@@ -48,7 +48,7 @@ public final class BatchLoader {
 
     /** @param downloader is used instead of {@link ObjectStore#getAll} */
     BatchLoader(ObjectStore objects, Function<List<ObjectRange>, List<Optional<Bytes>>> downloader) {
-        this(objects, downloader, range -> false);
+        this(objects, downloader, _ -> false);
     }
 
     /** Creates a loader that uses the data prefetched by {@code early}, and asks the store only for the rest. */

@@ -150,7 +150,7 @@ public final class InMemoryTimeIndex extends ForwardingItemStore {
         };
         try {
             return item.map(found -> PartitionHead.decode(key, found));
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             return Optional.empty();
         }
     }

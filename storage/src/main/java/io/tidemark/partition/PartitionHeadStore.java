@@ -51,7 +51,7 @@ public final class PartitionHeadStore {
         this.cache = new LruCache<>(HeapShare.PARTITION_HEADS.bytes(), Entry::heapBytes);
         this.logicalClock = new AtomicLong();
         this.highestObjectCutoffMs = new AtomicLong();
-        this.listener = new AtomicReference<>((partition, head, origin) -> {});
+        this.listener = new AtomicReference<>((_, _, _) -> {});
     }
 
     /**
@@ -227,7 +227,7 @@ public final class PartitionHeadStore {
      * cached head must include all writes that had completed before it was requested.
      */
     public Map<PartitionId, PartitionHead> pollAll(List<PartitionId> partitions) {
-        return readAll(partitions, items::getAllEventuallyConsistent, (partition, head) -> {});
+        return readAll(partitions, items::getAllEventuallyConsistent, (_, _) -> {});
     }
 
     /**
@@ -262,7 +262,7 @@ public final class PartitionHeadStore {
     private Optional<Decoded> decodeIfSound(PartitionId partition, ItemKey key, Item item) {
         try {
             return Optional.of(decode(partition, key, item));
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             // skip the damaged head, so that the other partitions do not fail; read() still throws for this partition
             return Optional.empty();
         }

@@ -81,7 +81,7 @@ public final class RetentionPlanner {
     private static Optional<Instant> expiry(SegmentOrPage part, long limitMs) {
         try {
             return Optional.of(Instant.ofEpochMilli(Math.addExact(part.retentionTimeMs(), limitMs)));
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return Optional.empty();
         }
     }

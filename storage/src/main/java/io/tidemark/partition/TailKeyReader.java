@@ -79,7 +79,7 @@ public record TailKeyReader(ObjectStore objects, Clock clock, boolean usesBucket
         Set<Long> found = new HashSet<>();
         KeyHashes hasher = new KeyHashes();
         for (int i = 0; i < batches.size() && !found.contains(KeyHashes.ANY); i++) {
-            hasher.visit(batches.get(i), (offset, hashes) -> {
+            hasher.visit(batches.get(i), (_, hashes) -> {
                 found.addAll(clock.millis() > endMs ? UNKNOWN : hashes);
                 return !found.contains(KeyHashes.ANY);
             });

@@ -60,7 +60,7 @@ public final class TailWriter {
 
     /** Creates a writer that uses no background task for sealing: the appending thread seals a long tail itself. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
-        this(heads, environment, false, topic -> Optional.empty(), Optional.empty(), Optional.empty());
+        this(heads, environment, false, _ -> Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** @param knownTopics returns a topic without a request, so that a short retention can be applied in time */
@@ -75,7 +75,7 @@ public final class TailWriter {
         this.keysOf = topic -> knownTopics
                 .apply(topic)
                 .filter(known -> known.config().hasKeyIndex())
-                .flatMap(indexed -> keys);
+                .flatMap(_ -> keys);
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
@@ -117,7 +117,7 @@ public final class TailWriter {
         if (sealsInBackground) {
             startBackgroundSeal(partition, head, keysOf.apply(topic));
         } else {
-            trySeal(partition, head, keysOf.apply(topic), failure -> false);
+            trySeal(partition, head, keysOf.apply(topic), _ -> false);
         }
     }
 
@@ -144,7 +144,7 @@ public final class TailWriter {
     private void sealWhileLong(PartitionId partition, PartitionHead head, Optional<TailKeyReader> keys) {
         ThrottlingRetry retry = new ThrottlingRetry(environment, BACKOFF);
         Predicate<StoreUnavailableException> repeats =
-                e -> retry.pauseAfter(e, (failure, failures, pause) -> failures < MAX_THROTTLED_TRIES);
+                e -> retry.pauseAfter(e, (_, failures, _) -> failures < MAX_THROTTLED_TRIES);
         while (true) {
             // The tail may have grown meanwhile, or another process may have sealed it.
             PartitionHead newest = newest(partition, head);
@@ -222,7 +222,7 @@ public final class TailWriter {
      * retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
-        trySeal(partition, head, Optional.empty(), failure -> false);
+        trySeal(partition, head, Optional.empty(), _ -> false);
     }
 
     /** Returns whether the seal was throttled, and must be repeated. */

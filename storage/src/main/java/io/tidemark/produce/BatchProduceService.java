@@ -49,7 +49,7 @@ public final class BatchProduceService {
 
     /** The value checks of a process without a schema registry. They refuse every value. */
     public static final Function<TopicName, ValueCheck> NO_REGISTRY =
-            _ -> (value, headers) -> Optional.of(new KafkaErrorDetails(
+            _ -> (_, _) -> Optional.of(new KafkaErrorDetails(
                     KafkaError.POLICY_VIOLATION,
                     "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry."
                             + " Write through the HTTP API or the Kafka API."));
@@ -231,7 +231,7 @@ public final class BatchProduceService {
             if (bytes > 0 && !recordErrors.tryReserve(bytes)) {
                 return ResultOrError.failure(details.error(), details.message());
             }
-            CompletableFuture<?> _ = answered.whenComplete((result, failure) -> recordErrors.release(bytes));
+            CompletableFuture<?> _ = answered.whenComplete((_, _) -> recordErrors.release(bytes));
         }
         return checked;
     }

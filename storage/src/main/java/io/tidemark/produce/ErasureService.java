@@ -127,7 +127,7 @@ public record ErasureService(
     private ResultOrError<Long> announceAndStore(ResolvedPartition found, ErasureRequest request) {
         return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> raiseErased(found, request.offset() + 1))
                 .orElseGet(ErasureService::contested)
-                .then(raised -> store(found, request));
+                .then(_ -> store(found, request));
     }
 
     private ResultOrError<Long> store(ResolvedPartition found, ErasureRequest request) {

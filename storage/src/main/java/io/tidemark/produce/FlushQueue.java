@@ -138,7 +138,7 @@ final class FlushQueue implements FlushSchedule.Queue {
     synchronized void add(QueuedRequest request, Optional<Object> source) {
         order.enter(request.batches(), source, heads.nextLogicalTime());
         for (PendingBatch batch : request.batches()) {
-            waiting.computeIfAbsent(batch.partition(), id -> new ArrayDeque<>()).add(new Entry(batch, request));
+            waiting.computeIfAbsent(batch.partition(), _ -> new ArrayDeque<>()).add(new Entry(batch, request));
             waitingBytes += batch.sizeBytes();
             batch.onThrottled(() -> isThrottled.set(true));
         }
@@ -169,7 +169,7 @@ final class FlushQueue implements FlushSchedule.Queue {
             }
             callers.add(new Caller(request, turn));
         }
-        CompletableFuture<?> _ = request.results().whenComplete((results, failure) -> turn.complete(false));
+        CompletableFuture<?> _ = request.results().whenComplete((_, _) -> turn.complete(false));
         await(turn);
         return turn.join();
     }
@@ -309,7 +309,7 @@ final class FlushQueue implements FlushSchedule.Queue {
                 Entry next = entries.removeFirst();
                 next.request().batchTaken();
                 sizeBytes += next.batch().sizeBytes();
-                taken.computeIfAbsent(partition, id -> new ArrayList<>()).add(next);
+                taken.computeIfAbsent(partition, _ -> new ArrayList<>()).add(next);
             }
             if (!entries.isEmpty()) {
                 // The flush is full. The rest goes to the end, so that one busy partition cannot starve the others.

@@ -325,7 +325,7 @@ public final class IntervalWriter {
             mayWait = schedule.transactionEnds(request.transactionalId());
         }
         return markers.endTransaction(request, mayWait, append::isCommitImmediate)
-                .whenComplete((result, failure) -> answered(request.transactionalId()));
+                .whenComplete((_, _) -> answered(request.transactionalId()));
     }
 
     /** Notes that the server has answered a request of this transactional id. The next Produce may then be prompt. */
@@ -367,6 +367,6 @@ public final class IntervalWriter {
         }
         queue.startFlushIfDue();
         markers.stopWaiting();
-        return allAnswered.handle((done, failure) -> true);
+        return allAnswered.handle((_, _) -> true);
     }
 }

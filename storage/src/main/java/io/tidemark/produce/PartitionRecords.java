@@ -164,6 +164,6 @@ final class PartitionRecords {
 
     private static Map<Integer, RecordError> errors(KafkaErrorDetails appendError) {
         return appendError.recordErrors().stream()
-                .collect(toMap(RecordError::batchIndex, error -> error, (first, second) -> first));
+                .collect(toMap(RecordError::batchIndex, error -> error, (first, _) -> first));
     }
 }

@@ -157,7 +157,7 @@ final class ProducerBatchOrderEnforcer {
             } else {
                 // An earlier batch of this producer is still in progress. Keep this batch in the queue until that one
                 // ends. Otherwise the queue would look empty, and new batches would not wait for the earlier one.
-                CompletableFuture<?> _ = previous.get().end().whenComplete((error, failure) -> remove(this));
+                CompletableFuture<?> _ = previous.get().end().whenComplete((_, _) -> remove(this));
             }
             own.ready().complete(true);
             own.end().complete(errorForNext);

@@ -30,7 +30,7 @@ final class RequestParts {
         validation = Optional.of(validation.orElseGet(start));
         CompletableFuture<Void> thisPart = stored;
         QueuedRequest part = new QueuedRequest(validation.get().nextPart(thisPart), Optional.of(threads));
-        results.add(part.results().whenComplete((appended, failure) -> thisPart.complete(null)));
+        results.add(part.results().whenComplete((_, _) -> thisPart.complete(null)));
         return part;
     }
 
@@ -55,7 +55,7 @@ final class RequestParts {
     /** Returns the results of all parts, in the order of the request. */
     CompletableFuture<List<ResultOrError<BatchAppendResult>>> results() {
         return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
+                .thenApply(_ ->
                         results.stream().flatMap(part -> part.join().stream()).toList());
     }
 }

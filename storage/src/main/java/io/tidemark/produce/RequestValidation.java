@@ -77,6 +77,6 @@ final class RequestValidation {
     }
 
     private void releaseAfter(CompletableFuture<?> stored, long bytes) {
-        CompletableFuture<?> _ = stored.whenComplete((result, failure) -> memory.release(bytes));
+        CompletableFuture<?> _ = stored.whenComplete((_, _) -> memory.release(bytes));
     }
 }

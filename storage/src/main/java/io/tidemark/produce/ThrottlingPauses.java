@@ -43,7 +43,7 @@ final class ThrottlingPauses {
     }
 
     private ThrottlingRetry.Rule ruleFor(List<PendingBatch> batches) {
-        return (failure, failures, pause) -> {
+        return (failure, _, pause) -> {
             if (!ThrottlingRetry.wasRefused(failure)) {
                 return false;
             }

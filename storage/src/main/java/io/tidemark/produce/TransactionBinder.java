@@ -27,7 +27,7 @@ final class TransactionBinder {
         boolean allBound = true;
         for (PendingBatch batch : batches) {
             if (batch.content().transactional() && !batch.addsPartitions()) {
-                allBound &= open.computeIfAbsent(batch.transactionKey(), key -> openTransaction(batch))
+                allBound &= open.computeIfAbsent(batch.transactionKey(), _ -> openTransaction(batch))
                                 instanceof ResultOrError.Success<ProducerAndTransactionNumber> found
                         && batch.mayJoin(found.value(), /* isCurrent= */ true);
             }

@@ -84,7 +84,7 @@ final class UnknownAppendOutcomeChecker {
         }
         try {
             return searchPages(partition, reference, head, from);
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return new Result.Unclear();
         }
     }
@@ -103,7 +103,7 @@ final class UnknownAppendOutcomeChecker {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             try {
                 return Optional.of(heads.update(partition, update));
-            } catch (StoreUnavailableException e) {
+            } catch (StoreUnavailableException _) {
                 environment.sleeper().sleep(RETRY_PAUSE.multipliedBy(1L << tries));
             }
         }

@@ -239,7 +239,7 @@ public final class BatchService {
         ResultOrError<T> result = with(partitions, request);
         if (result.hasError(KafkaError.RESOURCE_NOT_FOUND)) {
             result = admin.create(partitions.get(0).queue(), Optional.empty(), List.of())
-                    .then(created -> with(partitions, request));
+                    .then(_ -> with(partitions, request));
         }
         // Kafka's clients do not expect that error in a fetch. They repeat a fetch after this one.
         return result.hasError(KafkaError.RESOURCE_NOT_FOUND)

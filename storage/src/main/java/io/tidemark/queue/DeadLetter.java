@@ -51,7 +51,7 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, long t
                                     headers.getOrDefault(PREFIX + "timestamp", Long.toString(record.timestampMs()))),
                             Short.parseShort(headers.getOrDefault(DELIVERIES, ""))))
                     .filter(deadLetter -> deadLetter.partition >= 0);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

@@ -55,7 +55,7 @@ final class DeadLetterCounter {
                 return Optional.empty();
             }
             for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
-                batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> {
+                batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, _) -> {
                     if (record.offset() >= request.offset()) {
                         take(record);
                     }

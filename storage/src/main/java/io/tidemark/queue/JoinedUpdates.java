@@ -91,12 +91,12 @@ final class JoinedUpdates {
     Changed apply(QueuePartition partition, Change change) {
         Line line = lines.compute(
                 partition,
-                (same, old) -> old == null ? newLine(partition) : new Line(old.batcher(), old.requests() + 1));
+                (_, old) -> old == null ? newLine(partition) : new Line(old.batcher(), old.requests() + 1));
         try {
             return line.batcher().run(change);
         } finally {
             lines.computeIfPresent(
-                    partition, (same, old) -> old.requests() == 1 ? null : new Line(old.batcher(), old.requests() - 1));
+                    partition, (_, old) -> old.requests() == 1 ? null : new Line(old.batcher(), old.requests() - 1));
         }
     }
 

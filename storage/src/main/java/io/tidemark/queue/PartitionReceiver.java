@@ -197,7 +197,7 @@ record PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache
                 return;
             }
             try {
-                partition = shares.update(partition, (plan, hadConflict) -> {
+                partition = shares.update(partition, (plan, _) -> {
                             corrections.forEach(plan::correct);
                             return corrections;
                         })

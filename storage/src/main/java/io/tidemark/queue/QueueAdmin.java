@@ -170,7 +170,7 @@ public final class QueueAdmin {
                                     return withQueue(group, topic, queueId, start, defaults)
                                             .then(changed -> finish.apply(group, changed));
                                 })))
-                .then(entered -> queues.withFresh(
+                .then(_ -> queues.withFresh(
                         name,
                         List.of(),
                         queue -> ResultOrError.of(
@@ -183,7 +183,7 @@ public final class QueueAdmin {
         long chosen =
                 start.orElseGet(() -> config.queueStart(environment.clock().instant()));
         return SubscriptionCreator.checkStart(chosen, environment.clock())
-                .then(past -> config.altered(config.notSetAmong(defaults)))
+                .then(_ -> config.altered(config.notSetAmong(defaults)))
                 .map(group::withConfig)
                 .then(configured ->
                         configured.withQueue(new QueueEntry(topic.id(), topic.name(), queueId, chosen, false)));
@@ -303,7 +303,7 @@ public final class QueueAdmin {
                                         partition.startOffset(),
                                         environment.clock().instant())
                                 .orElse(Duration.ZERO)),
-                error -> Optional.empty());
+                _ -> Optional.empty());
     }
 
     /**
@@ -339,7 +339,7 @@ public final class QueueAdmin {
      * offset that is already deleted stands for the log start.
      */
     public ResultOrError<QueueStatus> startAt(QueueName name, Map<Integer, Long> offsets) {
-        return create(name, Optional.empty(), List.of()).then(created -> seek(name, offsets, Mode.DELETED_IS_START));
+        return create(name, Optional.empty(), List.of()).then(_ -> seek(name, offsets, Mode.DELETED_IS_START));
     }
 
     private ResultOrError<QueueStatus> seek(QueueName name, Map<Integer, Long> offsets, Mode mode) {
@@ -378,7 +378,7 @@ public final class QueueAdmin {
                 () -> queues.fresh(name, List.of())
                         .then(queue -> groups.change(
                                         name.group(), group -> ResultOrError.of(without(group, queue.entry())))
-                                .map(removed -> deleteItems(queue))));
+                                .map(_ -> deleteItems(queue))));
     }
 
     /**
@@ -406,7 +406,7 @@ public final class QueueAdmin {
                     }
                     return ResultOrError.of(left);
                 })
-                .map(left -> names);
+                .map(_ -> names);
     }
 
     private static Group without(Group group, QueueEntry queue) {

@@ -159,7 +159,7 @@ public final class QueueHandle {
             return stored.shared()
                     .map(partition -> workIn(partition, hasPushFlag))
                     .orElse(unknown);
-        } catch (UnreadableItemException | StaleQueueException e) {
+        } catch (UnreadableItemException | StaleQueueException _) {
             return unknown;
         }
     }
@@ -194,7 +194,7 @@ public final class QueueHandle {
             Duration lockTime,
             Choice choice,
             Consumer<LeaseToken> planned) {
-        PartitionReceiver.Acquirer oneLeaseEach = (plan, hadConflict) -> {
+        PartitionReceiver.Acquirer oneLeaseEach = (plan, _) -> {
             List<LeaseToken> tokens = new ArrayList<>();
             sizes.forEach(size -> tokens.addAll(acquire(plan, size, lockTime, choice)));
             tokens.forEach(planned);
@@ -205,7 +205,7 @@ public final class QueueHandle {
                 SharedPartition partition = queues.partition(queue, number);
                 if (choice.prefersNew() || choice.refused().isPresent()) {
                     partition = update(
-                            partition, plan -> plan.joinRefused(choice.refused().orElse(offset -> true)));
+                            partition, plan -> plan.joinRefused(choice.refused().orElse(_ -> true)));
                 }
                 return locked(
                         partition, receiver.exchange(partition, List.of(), Optional.of(page), oneLeaseEach, lockTime));
@@ -222,7 +222,7 @@ public final class QueueHandle {
         if (choice.prefersNew()) {
             return plan.acquire(size, lockTime, /* prefersClaim= */ true);
         }
-        return plan.acquireInOrder(size, lockTime, (from, left) -> left == size ? size : 0, true);
+        return plan.acquireInOrder(size, lockTime, (_, left) -> left == size ? size : 0, true);
     }
 
     private static ResultOrError<Locked> locked(SharedPartition before, Outcome outcome) {
@@ -289,7 +289,7 @@ public final class QueueHandle {
 
     /** Writes only if the steps change something. */
     private SharedPartition update(SharedPartition partition, Consumer<SharePlan> steps) {
-        return shares.update(partition, (plan, hadConflict) -> {
+        return shares.update(partition, (plan, _) -> {
                     steps.accept(plan);
                     return plan;
                 })

@@ -59,7 +59,7 @@ record ReadWindow(OffsetRange passed, List<Batch> batches, Optional<KafkaErrorDe
     private static LongPredicate recordsOf(StoredBatch batch) {
         long base = batch.baseOffset();
         if (batch.recordCount() == batch.lastOffset() - base + 1) {
-            return offset -> true;
+            return _ -> true;
         }
         BitSet kept = new BitSet();
         batch.readTimestamps(record -> kept.set((int) (record.offset() - base)));

@@ -55,7 +55,7 @@ public record RecordLock(int partition, long epoch, LeaseToken token, long first
             LeaseToken token = LeaseToken.read(bytes);
             long first = bytes.getLong();
             return Optional.of(new RecordLock(partition, epoch, token, first, first + bytes.getShort()));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -79,12 +79,12 @@ final class ShareCache {
     void await(Collection<QueuePartition> partitions, CompletableFuture<Boolean> consumer) {
         List<QueuePartition> awaited = List.copyOf(partitions);
         synchronized (waiting) {
-            awaited.forEach(partition -> waiting.computeIfAbsent(partition, absent -> new IdentityHashMap<>(2))
+            awaited.forEach(partition -> waiting.computeIfAbsent(partition, _ -> new IdentityHashMap<>(2))
                     .put(consumer, true));
         }
-        CompletableFuture<Boolean> _ = consumer.whenComplete((isWoken, failure) -> {
+        CompletableFuture<Boolean> _ = consumer.whenComplete((_, _) -> {
             synchronized (waiting) {
-                awaited.forEach(partition -> waiting.computeIfPresent(partition, (same, consumers) -> {
+                awaited.forEach(partition -> waiting.computeIfPresent(partition, (_, consumers) -> {
                     consumers.remove(consumer);
                     return consumers.isEmpty() ? null : consumers;
                 }));

@@ -112,7 +112,7 @@ final class SharePlan {
         RecordLock lock = acknowledgement.lock();
         Lease lease = lease(lock.token());
         switch (acknowledgement.type()) {
-            case ACCEPT -> change(lock.token(), held, mark -> Mark.DONE);
+            case ACCEPT -> change(lock.token(), held, _ -> Mark.DONE);
             case RELEASE, ABANDON -> change(lock.token(), held, rules::released);
             case REJECT -> change(lock.token(), held, rules::rejected);
             case RENEW -> store(lock.token(), lease.first(), nowMs + lockTime.toMillis(), lease.marks());
@@ -195,12 +195,12 @@ final class SharePlan {
             giveBack(correction.token(), offsets);
             return;
         }
-        change(correction.token(), offsets, mark -> Mark.DONE);
+        change(correction.token(), offsets, _ -> Mark.DONE);
         long deleted = offsets.stream().filter(offset -> offset < log.from()).count();
         count(QueueEvent.SKIPPED, deleted);
         if (from == State.DEAD) {
             count(QueueEvent.DEAD_LETTER, offsets.size() - deleted);
-            startWait(correction.token(), offset -> true);
+            startWait(correction.token(), _ -> true);
         }
     }
 
@@ -264,7 +264,7 @@ final class SharePlan {
         List<LeaseToken> due = prefersClaim && claimable() > 0 ? List.of() : dueFor(isWholeAnswer);
         Optional<LeaseToken> taken =
                 due.isEmpty() ? Optional.empty() : Optional.of(due.get(random.nextInt(due.size())));
-        return acquire(taken, wanted, lockTime, (from, left) -> left);
+        return acquire(taken, wanted, lockTime, (_, left) -> left);
     }
 
     /** Works like {@link #acquire}, but takes the oldest lease. That suits a process that is alone. */
@@ -283,9 +283,9 @@ final class SharePlan {
                 .filter(token -> !waitsForCapacity && !isRefused.test(lease(token).first()))
                 .min(Comparator.comparingLong(token -> lease(token).first()));
         if (oldest.isPresent()) {
-            return acquire(oldest, 1, lockTime, (from, left) -> 0);
+            return acquire(oldest, 1, lockTime, (_, _) -> 0);
         }
-        return acquire(oldest, wanted, lockTime, (from, left) -> left);
+        return acquire(oldest, wanted, lockTime, (_, left) -> left);
     }
 
     private List<LeaseToken> acquire(Optional<LeaseToken> taken, int wanted, Duration lockTime, ClaimSize size) {
@@ -347,7 +347,7 @@ final class SharePlan {
 
     /** Returns whether new offsets cannot be claimed, mostly because of leases that are due. */
     boolean isBlockedByDue() {
-        if (start >= log.to() || claimable() > 0 || gapToJoin(offset -> true).isPresent()) {
+        if (start >= log.to() || claimable() > 0 || gapToJoin(_ -> true).isPresent()) {
             return false;
         }
         List<Lease> due = due().stream().map(this::lease).toList();
@@ -454,7 +454,7 @@ final class SharePlan {
         count(
                 QueueEvent.SKIPPED,
                 deleted.stream().filter(mark -> !mark.is(State.DONE)).count());
-        deleted.replaceAll(mark -> Mark.DONE);
+        deleted.replaceAll(_ -> Mark.DONE);
         int left = wanted;
         int cut = 0;
         for (; cut < marks.size(); cut++) {
@@ -478,8 +478,8 @@ final class SharePlan {
                 .filter(offset -> offset < log.from())
                 .toList();
         count(QueueEvent.SKIPPED, deleted.size());
-        change(token, deleted, mark -> Mark.DONE);
-        leases.computeIfPresent(token, (same, rest) -> new Lease(rest.first(), deadlineMs, rest.marks()));
+        change(token, deleted, _ -> Mark.DONE);
+        leases.computeIfPresent(token, (_, rest) -> new Lease(rest.first(), deadlineMs, rest.marks()));
     }
 
     /** Adds a lease, whose marks from {@code cut} on other workers can have at once, if the item has room for that. */

@@ -41,7 +41,7 @@ final class ShareStore {
     private final ItemStore items;
     private final StoreClock clock;
     private final RuntimeEnvironment environment;
-    private volatile QueueEvent.Listener listener = (queue, event, offsets) -> {};
+    private volatile QueueEvent.Listener listener = (_, _, _) -> {};
 
     /** The steps of an update. They run again after each conflict, so they must have no other effect. */
     @FunctionalInterface

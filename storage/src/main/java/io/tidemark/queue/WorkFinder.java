@@ -124,7 +124,7 @@ record WorkFinder(ItemStore items, ShareStore shares, StoreClock clock, RandomGe
     private static Optional<SharedPartition> readable(Stored stored) {
         try {
             return stored.shared();
-        } catch (UnreadableItemException | StaleQueueException e) {
+        } catch (UnreadableItemException | StaleQueueException _) {
             return Optional.empty();
         }
     }

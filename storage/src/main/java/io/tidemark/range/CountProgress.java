@@ -73,7 +73,7 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
         TimeRange times = TimeRange.between(Varints.getUnsigned(buffer), Varints.getUnsigned(buffer));
         BucketCounts counted = bucketing
                 .divide(times.fromMs().orElseThrow(), times.toMs().orElseThrow())
-                .orElseThrow(refusal -> new IllegalArgumentException("too many buckets"));
+                .orElseThrow(_ -> new IllegalArgumentException("too many buckets"));
         for (Histogram.Bucket bucket : counted.buckets()) {
             counted.add(bucket.fromMs(), Varints.getUnsigned(buffer));
             counted.addPossible(bucket.fromMs(), bucket.fromMs(), Varints.getUnsigned(buffer));

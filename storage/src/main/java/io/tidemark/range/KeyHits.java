@@ -162,7 +162,7 @@ final class KeyHits {
                     executor,
                     hashes,
                     hash -> reader.find(hash, wanted.from(), wanted.end(), chunks, wanted.isBackward()));
-        } catch (UnreadableKeyFileException e) {
+        } catch (UnreadableKeyFileException _) {
             unreadable.add(file.id());
             return List.of();
         }

@@ -213,7 +213,7 @@ final class KeySearch {
         /** Returns false if the block must begin another stretch. After a join, it can overlap the one before it. */
         private boolean addHit(BatchByteRange block) {
             skipsOtherTimes = index.isFrequent() && !times.mayHaveRecordOf(block);
-            if (!times.mayHaveRecordOf(block) || hits.computeIfPresent(block, (any, count) -> count + 1) != null) {
+            if (!times.mayHaveRecordOf(block) || hits.computeIfPresent(block, (_, count) -> count + 1) != null) {
                 return true;
             }
             if (ranges.size() == MAX_RANGES

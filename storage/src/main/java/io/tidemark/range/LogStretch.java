@@ -94,7 +94,7 @@ final class LogStretch {
         this.hits = hits;
         for (AbortedTransaction abort : aborts) {
             abortsByProducer
-                    .computeIfAbsent(abort.producerId(), id -> new TreeMap<>())
+                    .computeIfAbsent(abort.producerId(), _ -> new TreeMap<>())
                     .put(abort.markerOffset(), abort.firstOffset());
         }
     }

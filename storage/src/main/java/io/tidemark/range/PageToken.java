@@ -78,7 +78,7 @@ final class PageToken {
             return ResultOrError.of(progress.apply(buffer));
         } catch (RestoredLogException e) {
             return e.refusal();
-        } catch (IllegalArgumentException | BufferUnderflowException | UnreadableItemException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException | UnreadableItemException _) {
             return refuse("is damaged or incomplete. Send it exactly as the previous page returned it");
         }
     }

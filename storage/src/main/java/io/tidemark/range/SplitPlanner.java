@@ -27,7 +27,7 @@ final class SplitPlanner {
         this.snapshots = snapshots;
         this.query = query;
         this.limits = limits;
-        this.budget = new ReadBudget(clock, limits.deadline(), 0, ReadBudget.MAX_TIME, bytes -> {});
+        this.budget = new ReadBudget(clock, limits.deadline(), 0, ReadBudget.MAX_TIME, _ -> {});
     }
 
     /** Plans a read from its beginning, and fixes its ends. */

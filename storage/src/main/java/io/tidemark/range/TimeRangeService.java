@@ -155,7 +155,7 @@ public final class TimeRangeService {
             RangeQuery query, Bucketing bucketing, Optional<String> pageToken, SplitPlan.Limits limits) {
         return withTopic(query.selection(), Optional.empty(), snapshots -> {
             HistogramCounter pages = new HistogramCounter(
-                    snapshots, query, bucketing, limits.deadline(), bytes -> {}, environment.clock());
+                    snapshots, query, bucketing, limits.deadline(), _ -> {}, environment.clock());
             SplitPlanner planner = new SplitPlanner(snapshots, query, limits, environment.clock());
             return progress(snapshots, query, bucketing, pageToken, pages)
                     .map(progress -> planner.ofHistogram(bucketing, progress));
@@ -187,7 +187,7 @@ public final class TimeRangeService {
                             call.apply(new TopicSnapshots(topic, early, downloads, environment.executor()))));
         } catch (RestoredLogException e) {
             return Optional.of(e.refusal());
-        } catch (TopicSnapshots.MissingHeadException e) {
+        } catch (TopicSnapshots.MissingHeadException _) {
             return Optional.empty();
         }
     }

@@ -46,7 +46,7 @@ final class TimeSpanFinder {
                         left -> LogStretch.scan(snapshot, left, Long.MAX_VALUE),
                         offsets,
                         selection.times(),
-                        offset -> !budget.isUsedUp(),
+                        _ -> !budget.isUsedUp(),
                         finder::visit)
                 < offsets.end()) {
             finder.accept(snapshot.head().maxTimestampMs());
@@ -79,7 +79,7 @@ final class TimeSpanFinder {
                     stretch.offsets(),
                     selection.isolation(),
                     LogStretch.ONLY_TIMESTAMPS_BYTES,
-                    (batch, record, isTooLarge) -> {
+                    (_, record, _) -> {
                         accept(record.timestampMs());
                         return !budget.isOutOfCpuTime();
                     })) {

@@ -62,7 +62,7 @@ public final class BatchCompactor {
             return Optional.empty();
         }
         return compact(
-                batch, (offset, key, hasValue) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);
+                batch, (offset, _, _) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);
     }
 
     /**

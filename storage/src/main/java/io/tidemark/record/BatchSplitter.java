@@ -53,7 +53,7 @@ final class BatchSplitter {
                 goesOn = copySome(batch, reader);
             }
             return goesOn;
-        } catch (CorruptBatchException | IOException e) {
+        } catch (CorruptBatchException | IOException _) {
             // The records before the damage are sound. The read that reaches it reports it.
             return false;
         }

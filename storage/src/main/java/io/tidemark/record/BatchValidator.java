@@ -68,7 +68,7 @@ public final class BatchValidator {
                             first.producerId(),
                             first.producerEpoch(),
                             (first.baseSequence() + batch.recordCount()) & Integer.MAX_VALUE));
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             return Optional.empty();
         }
     }

@@ -136,7 +136,7 @@ final class RecordReader implements AutoCloseable {
             return new RecordReader(
                     batch,
                     baseOffset,
-                    new LimitedInputStream(InputStream.nullInputStream(), 0, position -> {}),
+                    new LimitedInputStream(InputStream.nullInputStream(), 0, _ -> {}),
                     memory);
         }
         try {
@@ -150,7 +150,7 @@ final class RecordReader implements AutoCloseable {
                     : batch.kafka().recordInputStream(buffers);
             LongConsumer onProgress = codec == CompressionCodec.ZSTD
                     ? position -> memory.growTo(position - position % ZSTD_STEP_BYTES)
-                    : position -> {};
+                    : _ -> {};
             return new RecordReader(batch, baseOffset, new LimitedInputStream(inflated, limit, onProgress), memory);
         } catch (IOException | RuntimeException e) {
             memory.close();

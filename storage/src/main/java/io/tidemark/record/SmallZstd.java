@@ -27,7 +27,7 @@ final class SmallZstd {
         try {
             int size = context.decompressByteArray(unpacked, 0, unpacked.length, packed, 0, packed.length);
             return Optional.of(ByteBuffer.wrap(unpacked, 0, size));
-        } catch (ZstdException e) {
+        } catch (ZstdException _) {
             return Optional.empty();
         }
     }

@@ -343,7 +343,7 @@ public final class StoredBatch {
                 }
             }
             return Optional.empty();
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

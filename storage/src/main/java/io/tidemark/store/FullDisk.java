@@ -8,7 +8,7 @@ public final class FullDisk {
         try {
             objects.checkFreeSpace();
             return false;
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return true;
         }
     }

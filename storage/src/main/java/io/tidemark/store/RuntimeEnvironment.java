@@ -23,7 +23,7 @@ public record RuntimeEnvironment(Clock clock, RandomGenerator random, Sleeper sl
     public void runInBackground(Runnable task) {
         try {
             executor.execute(task);
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
             task.run();
         }
     }
@@ -41,7 +41,7 @@ public record RuntimeEnvironment(Clock clock, RandomGenerator random, Sleeper sl
          * Waits until the future is complete, even if the thread is interrupted. Does not throw if the future fails.
          */
         default void await(CompletableFuture<?> future) {
-            future.handle((result, failure) -> true).join();
+            future.handle((_, _) -> true).join();
         }
     }
 }

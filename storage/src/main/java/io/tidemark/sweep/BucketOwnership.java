@@ -97,7 +97,7 @@ public final class BucketOwnership {
     }
 
     private Optional<BucketMark> otherMark() {
-        return items.tableName().flatMap(name -> readMark()).filter(mark -> !namesThisTable(mark));
+        return items.tableName().flatMap(_ -> readMark()).filter(mark -> !namesThisTable(mark));
     }
 
     /** Returns whether the bucket has the mark of another table, or no mark and only unknown objects. Only reads. */

@@ -49,7 +49,7 @@ record KeyFileSweep(ItemStore items, ObjectStore objects, PartitionId partition)
                     || objects.get(KeyFile.objectKey(partition, file.id()), file.sizeBytes() - 1, 2)
                             .filter(end -> end.size() == 1)
                             .isPresent();
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             return false;
         }
     }

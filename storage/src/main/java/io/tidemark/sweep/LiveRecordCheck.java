@@ -47,7 +47,7 @@ final class LiveRecordCheck {
                 ? new PartitionHeadStore(items).read(partition)
                 : Optional.empty();
         if (head.isEmpty()) {
-            return segment -> false;
+            return _ -> false;
         }
         long low = head.get().offsets().low();
         long thinned =
@@ -88,7 +88,7 @@ final class LiveRecordCheck {
                             .firstAtOrAfter(Long.MIN_VALUE, 0))
                     .filter(first -> first.offset() >= offset)
                     .isPresent();
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             return false;
         }
     }

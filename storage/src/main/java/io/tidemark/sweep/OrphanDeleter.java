@@ -180,7 +180,7 @@ final class OrphanDeleter {
                             own.stream().filter(object -> !object.isKeyFile()).toList(), environment.random());
             Predicate<SegmentOrphanFinder.Listed> isKept =
                     segments.isEmpty() || rules.window().isEmpty()
-                            ? segment -> false
+                            ? _ -> false
                             : liveRecords.hasOnlyLiveRecords(partition);
             return Stream.concat(
                             keyFiles.stream().map(file -> new Orphan(file.object(), file.id(), Need.NOTHING)),

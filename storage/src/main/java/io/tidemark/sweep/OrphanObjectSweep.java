@@ -264,7 +264,7 @@ public final class OrphanObjectSweep {
          */
         private Consumer<ReferencedObjectFinder.CheckedPartition> onChecked(OrphanSweepCursor cursor) {
             if (!cursor.isAtBeginning()) {
-                return partition -> partitionsRead++;
+                return _ -> partitionsRead++;
             }
             MaintenanceQueueRepair repair = new MaintenanceQueueRepair(items, now);
             repair.readQueue();

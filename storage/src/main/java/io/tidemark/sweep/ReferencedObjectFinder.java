@@ -174,7 +174,7 @@ final class ReferencedObjectFinder {
         try {
             return head.offsets().erased() > 0
                     && !ErasureRequests.read(items, partition).requests().isEmpty();
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             return true;
         }
     }
@@ -184,7 +184,7 @@ final class ReferencedObjectFinder {
             SwapItem swaps = SwapItem.readIfMerged(items, partition.id(), head);
             return swaps.hasWork(head, partition.topic().config(), Instant.ofEpochMilli(timeMs))
                     || !head.sizeCount().isCurrent(head.offsets(), swaps);
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             // The visit reports it. The item names no batch object, so the sweep can go on.
             return true;
         }

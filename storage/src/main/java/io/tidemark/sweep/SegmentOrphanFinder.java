@@ -58,7 +58,7 @@ final class SegmentOrphanFinder {
                                 new PartitionId(TopicId.parse(key.group(1)), Integer.parseInt(key.group(2))),
                                 id,
                                 key.group(4) == null ? -1 : Long.parseLong(key.group(4))));
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return Optional.empty();
             }
         }

@@ -98,7 +98,7 @@ public final class TableAdmin {
         }
         // Disable first: after a crash between the two writes, a run would otherwise drop the table and fill it again.
         return topics.alterConfigs(name, List.of(TopicConfigChange.reset(TopicConfig.TABLE_ENABLE)))
-                .map(disabled -> {
+                .map(_ -> {
                     tableOf(name).ifPresent(registry::requestDrop);
                     return true;
                 });

@@ -76,7 +76,7 @@ public final class TableHold implements RetentionPlanner.Hold {
                             .read(partition)
                             .filter(this::isHolding)
                             .isPresent();
-        } catch (StalePartitionHeadException e) {
+        } catch (StalePartitionHeadException _) {
             // Maintenance has just moved the data. That must not fail the description of a table.
             return false;
         }

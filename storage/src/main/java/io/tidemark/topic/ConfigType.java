@@ -68,7 +68,7 @@ public interface ConfigType {
             try {
                 long number = Long.parseLong(given.trim());
                 return number < min || number > max ? Optional.empty() : Optional.of(Long.toString(number));
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 return Optional.empty();
             }
         }
@@ -99,7 +99,7 @@ public interface ConfigType {
             try {
                 double number = Double.parseDouble(given.trim());
                 return number < 0 || number > 1 ? Optional.empty() : Optional.of(Double.toString(number));
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 return Optional.empty();
             }
         }

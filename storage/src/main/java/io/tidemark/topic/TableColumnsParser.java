@@ -136,7 +136,7 @@ final class TableColumnsParser {
         try {
             return ResultOrError.of(new TableColumn(
                     name, TableColumn.Type.TIMESTAMP, 0, 0, pointer, Optional.of(ZoneNames.find(zone))));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return invalid("The column " + name + " has the unknown time zone '" + ConfigType.shown(zone)
                     + "'. Use a form such as timestamp(UTC), timestamp(Europe/Berlin) or timestamp(+02:00).");
         }

@@ -47,7 +47,7 @@ public final class AddPartitionsToTxnService {
         List<ResultOrError<TopicPartition>> results = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
             TopicPartition partition = added.get(i);
-            results.add(answers.get(i).then(each -> addedTo.map(transaction -> partition)));
+            results.add(answers.get(i).then(_ -> addedTo.map(_ -> partition)));
         }
         return results;
     }

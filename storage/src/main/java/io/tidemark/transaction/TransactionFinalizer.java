@@ -91,7 +91,7 @@ final class TransactionFinalizer {
         for (TransactionItem item : items) {
             written.put(transactionOf(item), ConcurrentHashMap.newKeySet());
             for (PartitionInTransaction added : ((TransactionState.Prepare) item.state()).partitions()) {
-                byPartition.computeIfAbsent(added, key -> new ArrayList<>()).add(transactionOf(item));
+                byPartition.computeIfAbsent(added, _ -> new ArrayList<>()).add(transactionOf(item));
             }
         }
         ParallelTaskRunner.map(environment.executor(), List.copyOf(byPartition.entrySet()), entry -> {

@@ -89,7 +89,7 @@ final class TransactionTimeoutScheduler {
     private void tryToPut(TransactionalId id, Instant time) {
         try {
             put(id, time);
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             LOG.warn("cannot add a transactional id to the maintenance queue, transactionalId={}", id);
         }
     }

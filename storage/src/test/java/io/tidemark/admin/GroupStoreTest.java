@@ -55,7 +55,7 @@ final class GroupStoreTest {
     @Test
     void slowReadDoesNotHideALaterChange() {
         AtomicBoolean isFirst = new AtomicBoolean(true);
-        calls.afterEach(call -> {
+        calls.afterEach(_ -> {
             if (isFirst.getAndSet(false)) {
                 groups.change(ID, set(LIMIT, "3"));
             }

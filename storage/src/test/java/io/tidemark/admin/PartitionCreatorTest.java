@@ -57,7 +57,7 @@ final class PartitionCreatorTest {
     @Test
     void guardCanStillRefuseAfterTheNewPartitionsAreWritten() {
         Topic topic = given(topics.create(request("orders", 2)));
-        Consumer<Topic> guard = before -> {
+        Consumer<Topic> guard = _ -> {
             if (env.heads(topic.withPartitions(5)) == 5) {
                 throw new IllegalStateException("a record has arrived");
             }

@@ -38,9 +38,9 @@ final class StoreCallScheduler {
      * store calls through this interceptor. Each call then waits for its turn, and may get a simulated crash.
      */
     StoreInterceptor newOperation() {
-        FaultInjector faults = new FaultInjector().beforeEach((call, number) -> scheduler.awaitTurn(0));
-        return faults.loseIf(call -> crash(faults.triggered()))
-                .before(new FaultInjector().afterEach(call -> invariant.run()));
+        FaultInjector faults = new FaultInjector().beforeEach((_, _) -> scheduler.awaitTurn(0));
+        return faults.loseIf(_ -> crash(faults.triggered()))
+                .before(new FaultInjector().afterEach(_ -> invariant.run()));
     }
 
     /**

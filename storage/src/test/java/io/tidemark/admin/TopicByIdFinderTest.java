@@ -57,7 +57,7 @@ final class TopicByIdFinderTest {
 
     @Test
     void slowTopicScanIsNotRepeatedAtOnce() {
-        FaultInjector calls = new FaultInjector().afterEach(call -> env.passes(TopicByIdFinder.LIST_INTERVAL));
+        FaultInjector calls = new FaultInjector().afterEach(_ -> env.passes(TopicByIdFinder.LIST_INTERVAL));
         TopicAdmin slow = env.topics(calls);
 
         for (int i = 0; i < 3; i++) {

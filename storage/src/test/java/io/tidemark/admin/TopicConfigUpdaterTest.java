@@ -119,7 +119,7 @@ final class TopicConfigUpdaterTest {
 
     /** Changes a topic config, while competing changes make the first {@code conflicts} write attempts fail. */
     private ResultOrError<Topic> alterAgainst(int conflicts) {
-        FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector faults = new FaultInjector().beforeEach((_, number) -> {
             boolean isUpdate = number % 2 == 0;
             if (isUpdate && number / 2 <= conflicts) {
                 given(topics.alterConfigs(ORDERS, List.of(set("flush.ms", conflicts + "0" + number))));

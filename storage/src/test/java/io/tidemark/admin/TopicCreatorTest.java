@@ -49,7 +49,7 @@ final class TopicCreatorTest {
     @Test
     void createTopicSucceedsIfStoreFailsAfterTheTopicIsWritten() {
         FaultInjector store =
-                new FaultInjector().fail(call -> env.stored("orders").isPresent());
+                new FaultInjector().fail(_ -> env.stored("orders").isPresent());
 
         Topic created = given(env.topics(store).create(request("orders", 1)));
 
@@ -109,7 +109,7 @@ final class TopicCreatorTest {
      */
     private ResultOrError<Topic> createAgainst(int conflicts) {
         int[] commits = {-1};
-        FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector faults = new FaultInjector().beforeEach((call, _) -> {
             boolean free =
                     call.isFor(TopicItem.key(ORDERS)) && env.stored("orders").isEmpty();
             if (free && ++commits[0] > 0 && commits[0] <= conflicts) {

@@ -55,7 +55,7 @@ final class UncachedTopicReaderTest {
     void createTopicWritesSeveralPartitionsInParallel() {
         CountDownLatch allOut = new CountDownLatch(MAX);
 
-        store.forEachPartition(topic(MAX), partition -> {
+        store.forEachPartition(topic(MAX), _ -> {
             allOut.countDown();
             ConditionWaiter.open(allOut);
         });

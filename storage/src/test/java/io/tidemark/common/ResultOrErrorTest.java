@@ -19,7 +19,7 @@ class ResultOrErrorTest {
         ResultOrError<Integer> refused = ResultOrError.failure(KafkaError.INVALID_RECORD, "no");
 
         ResultOrError<Integer> answer =
-                refused.map(n -> runs.incrementAndGet()).then(n -> ResultOrError.of(runs.incrementAndGet()));
+                refused.map(_ -> runs.incrementAndGet()).then(_ -> ResultOrError.of(runs.incrementAndGet()));
 
         assertThat(answer).isEqualTo(ResultOrError.failure(new KafkaErrorDetails(KafkaError.INVALID_RECORD, "no")));
         assertThat(runs).hasValue(0);

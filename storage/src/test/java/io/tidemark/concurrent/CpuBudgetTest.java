@@ -60,7 +60,7 @@ final class CpuBudgetTest {
     void realClockUsesUpTheBudgetOfABusyThread() {
         CpuLimit noPermit = new CpuLimit(0, Duration.ofMillis(1));
 
-        assertThat(noPermit.call(() -> LongStream.range(0, 100_000_000).anyMatch(step -> CpuBudget.isUsedUp())))
+        assertThat(noPermit.call(() -> LongStream.range(0, 100_000_000).anyMatch(_ -> CpuBudget.isUsedUp())))
                 .isTrue();
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ParallelTaskRunnerTest {
-    private static final Executor REJECTING = task -> {
+    private static final Executor REJECTING = _ -> {
         throw new RejectedExecutionException("full");
     };
 
@@ -96,7 +96,7 @@ final class ParallelTaskRunnerTest {
 
     @Test
     void stackOverflowErrorOfAParallelCallIsThrownUnchanged() {
-        assertThatThrownBy(() -> ParallelTaskRunner.map(pool, List.of(0, 1), element -> {
+        assertThatThrownBy(() -> ParallelTaskRunner.map(pool, List.of(0, 1), _ -> {
                     throw new StackOverflowError("deep");
                 }))
                 .isInstanceOf(StackOverflowError.class);
@@ -115,7 +115,7 @@ final class ParallelTaskRunnerTest {
 
     @Test
     void callingThreadRunsAllTasksIfExecutorIsBlocked() {
-        assertThat(ParallelTaskRunner.map(task -> {}, List.of(1, 2, 3), element -> element + 1))
+        assertThat(ParallelTaskRunner.map(_ -> {}, List.of(1, 2, 3), element -> element + 1))
                 .containsExactly(2, 3, 4);
     }
 
@@ -144,7 +144,7 @@ final class ParallelTaskRunnerTest {
     private static int nested(Executor executor, int depth) {
         return depth == 0
                 ? 1
-                : ParallelTaskRunner.map(executor, List.of(1, 2, 3), element -> nested(executor, depth - 1)).stream()
+                : ParallelTaskRunner.map(executor, List.of(1, 2, 3), _ -> nested(executor, depth - 1)).stream()
                         .mapToInt(Integer::intValue)
                         .sum();
     }

@@ -165,7 +165,7 @@ final class BatchWindowTest {
     @Test
     void windowEndsBeforeTheDeadlineOfTheDelivery() {
         List<Instant> times = new ArrayList<>();
-        SubscriberInvoker invoker = (function, records) -> {
+        SubscriberInvoker invoker = (_, _) -> {
             times.add(env.log.now());
             return new SubscriberInvoker.Response.Handled();
         };

@@ -63,7 +63,7 @@ final class ChangeDuringDeliveryTest {
     void newFunctionGetsTheRetryThatWasWaiting() {
         env.subscribe();
         env.append(0, "bad");
-        env.answer(values -> env.calls.size() == 1 ? DeliveryEnvironment.failed() : new Response.Handled());
+        env.answer(_ -> env.calls.size() == 1 ? DeliveryEnvironment.failed() : new Response.Handled());
         env.duringNextSleep(() -> configure("fixed", List.of()));
 
         env.deliver();
@@ -198,13 +198,13 @@ final class ChangeDuringDeliveryTest {
             append(VALUES);
         }
         if (kind == Kind.REDRIVE) {
-            env.answer(values -> rejection());
+            env.answer(_ -> rejection());
             env.deliver();
             env.calls.clear();
             env.functions.clear();
             value(subscriptions.redrive(TOPIC, NAME));
         }
-        env.answer(values -> {
+        env.answer(_ -> {
             if (env.calls.size() == 1) {
                 duringFirstCall.run();
             }

@@ -57,7 +57,7 @@ final class CheckOfEachMinuteTest {
             case "lost start" -> env.loseStarts();
             case "lost event" -> env.discardStreamEvents();
             default -> {
-                env.faults.fail(call -> true);
+                env.faults.fail(_ -> true);
                 assertThatThrownBy(env::deliver).isNotNull();
                 assertThatThrownBy(() -> env.passes(MINUTE)).isNotNull();
                 env.faults.heal();
@@ -74,7 +74,7 @@ final class CheckOfEachMinuteTest {
         subscribeToManyPartitions();
         env.discardStreamEvents();
         for (SubscriptionAndPartition start : check().starts()) {
-            SubscriberInvoker crashing = (function, records) -> {
+            SubscriberInvoker crashing = (_, _) -> {
                 throw new IllegalStateException("crash");
             };
             assertThatThrownBy(
@@ -92,7 +92,7 @@ final class CheckOfEachMinuteTest {
     @Test
     void eachOfAHundredPartitionsWaitsAtMostAMinuteLongerThanItsPause() {
         subscribeToManyPartitions();
-        env.answer(values -> DeliveryEnvironment.failed());
+        env.answer(_ -> DeliveryEnvironment.failed());
         env.discardStreamEvents();
 
         // Runs that go one after the other must not add their short pauses to the schedule.
@@ -103,7 +103,7 @@ final class CheckOfEachMinuteTest {
             for (SubscriptionAndPartition start : starts) {
                 env.log.clock().setMillis(next.toEpochMilli());
                 env.run(start);
-                delays.computeIfAbsent(start, first -> new ArrayList<>()).add(Duration.ofMinutes(minute));
+                delays.computeIfAbsent(start, _ -> new ArrayList<>()).add(Duration.ofMinutes(minute));
             }
             next = next.plus(MINUTE);
             env.log.clock().setMillis(next.toEpochMilli());
@@ -158,7 +158,7 @@ final class CheckOfEachMinuteTest {
         };
         Map<String, ItemValue> damaged = new HashMap<>(
                 isOutOfRange ? env.log.items().get(key).orElseThrow().attributes() : Map.of());
-        damaged.computeIfPresent("tries", (attribute, old) -> ItemValue.of(Long.MAX_VALUE));
+        damaged.computeIfPresent("tries", (_, _) -> ItemValue.of(Long.MAX_VALUE));
         env.log.items().put(key, new Item(damaged), List.of());
         env.log.passes(MINUTE);
 
@@ -203,11 +203,11 @@ final class CheckOfEachMinuteTest {
                 .items()
                 .put(Subscription.key(env.log.topic().id(), new SubscriptionName("a")), new Item(Map.of()), List.of());
         env.append(0, "first");
-        env.answer(values -> {
+        env.answer(_ -> {
             throw new IllegalStateException("crash");
         });
         assertThatThrownBy(env::deliver).hasMessage("crash");
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
 
         env.process.subscriptions().releaseLeases();
         env.process.subscriptions().wakeAll(env::run);

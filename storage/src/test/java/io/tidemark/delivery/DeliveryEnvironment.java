@@ -57,7 +57,7 @@ final class DeliveryEnvironment {
 
     private final List<PartitionId> changed = new ArrayList<>();
     private final List<Runnable> duringSleeps = new ArrayList<>();
-    private Function<List<String>, Response> function = values -> new Response.Handled();
+    private Function<List<String>, Response> function = _ -> new Response.Handled();
 
     DeliveryEnvironment(int partitions) {
         this(EmbeddedStore.inMemory(), partitions);
@@ -173,7 +173,7 @@ final class DeliveryEnvironment {
      * these invocations never run.
      */
     void loseStarts() {
-        process.subscriptions().wake(changed.stream().distinct().toList(), lost -> {});
+        process.subscriptions().wake(changed.stream().distinct().toList(), _ -> {});
         changed.clear();
     }
 

@@ -80,7 +80,7 @@ final class FilteredDeliveryTest {
 
     @Test
     void runningDeliveryAppliesANewFilterToNewRecords() {
-        env.answer(values -> {
+        env.answer(_ -> {
             if (env.calls.size() == 1) {
                 env.subscribe(List.of("open"), Duration.ZERO);
                 env.append(0, "paid", "open");

@@ -93,7 +93,7 @@ final class PartitionDeliveryWorkerTest {
     void functionThatCannotBeCalledMakesTheStateWaitingUntilACallSucceeds() {
         env.subscribe();
         List<State> duringCalls = new ArrayList<>();
-        env.answer(values -> {
+        env.answer(_ -> {
             duringCalls.add(env.status().state());
             return new Response.Unavailable("not found", false);
         });
@@ -103,7 +103,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(duringCalls).containsExactly(State.ACTIVE, State.ACTIVE, State.ACTIVE);
         assertThat(env.status().state()).isEqualTo(State.WAITING);
         assertThat(env.progress(1).state()).isEqualTo(State.ACTIVE);
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         env.passes(Duration.ofMinutes(2));
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
     }
@@ -111,7 +111,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void singleFailureMakesTheStateWaitingWhenItsRecordIsAMinuteOld() {
         env.subscribe();
-        env.answer(values -> new Response.Unavailable("the connection failed", true));
+        env.answer(_ -> new Response.Unavailable("the connection failed", true));
         env.append(0, "a");
         env.deliver();
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
@@ -147,7 +147,7 @@ final class PartitionDeliveryWorkerTest {
     void recordThatIsErasedDuringItsCallBecomesNoDeadLetterNorDoesItsTombstone() {
         TopicPartition first = new TopicPartition(DeliveryEnvironment.TOPIC, 0);
         env.subscribe();
-        env.answer(values -> {
+        env.answer(_ -> {
             if (env.calls.size() == 5) {
                 TestEnvironment.value(env.process.erasures().erase(first, Bytes.utf8("ann"), RequestDeadline.NONE));
             }
@@ -231,10 +231,10 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void slowFailingFunctionIsRetriedWithoutWaitingForTheLeaseToExpire() {
         env.subscribe();
-        env.answer(values -> {
+        env.answer(_ -> {
             env.log.passes(Duration.ofMinutes(3));
             // The check of each minute sees the lease. The retry must not wait for the end of that lease.
-            env.process.subscriptions().wakeDueAndMeasureLag(lost -> {});
+            env.process.subscriptions().wakeDueAndMeasureLag(_ -> {});
             return failed();
         });
         env.append(0, "bad");
@@ -275,7 +275,7 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(60));
         assertThat(env.calls).hasSizeBetween(tries + 3, tries + 4);
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         env.passes(Duration.ofMinutes(16));
         assertThat(env.status().state()).isEqualTo(State.ACTIVE);
         assertThat(env.progress(0).lag()).isZero();
@@ -284,7 +284,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void deliveryIsBlockedAfterTenDeadLettersInARow() {
         env.subscribe();
-        env.answer(values -> failed());
+        env.answer(_ -> failed());
         env.append(0, IntStream.range(0, 30).mapToObj(Integer::toString).toArray(String[]::new));
         env.deliver();
         env.passes(Duration.ofHours(2));
@@ -293,7 +293,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.status().state()).isEqualTo(State.WAITING);
         assertThat(env.progress(0).lag()).isEqualTo(20);
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         value(env.process.subscriptions().resume(TOPIC, NAME));
         env.deliver();
 
@@ -304,7 +304,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void throttlingDoesNotCountTowardsTheRetryLimit() {
         env.subscribe();
-        env.answer(values -> new Response.Unavailable("throttled", false));
+        env.answer(_ -> new Response.Unavailable("throttled", false));
         env.append(0, "a", "b");
         env.deliver();
         env.passes(Duration.ofHours(1));
@@ -313,7 +313,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.progress(0).cursor().attempts().tries()).isZero();
         assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("throttled");
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         env.passes(Duration.ofMinutes(16));
         assertThat(env.progress(0).lag()).isZero();
         assertThat(env.deadLetters()).isEmpty();
@@ -324,7 +324,7 @@ final class PartitionDeliveryWorkerTest {
     void callWhoseAnswerIsLostCountsAsRunningUntilItMustHaveEnded(boolean pausesDuringTheCall) {
         SubscriptionService subscriptions = env.process.subscriptions();
         env.subscribe();
-        env.answer(values -> {
+        env.answer(_ -> {
             if (pausesDuringTheCall) {
                 subscriptions.pause(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
             }
@@ -339,7 +339,7 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(1));
         assertThat(subscriptions.isCalling(env.status().subscription())).isFalse();
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         subscriptions.resume(DeliveryEnvironment.TOPIC, DeliveryEnvironment.NAME);
         env.deliver();
         assertThat(env.calls).containsExactly(List.of("a"), List.of("a"));
@@ -348,7 +348,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void retryIsDelayedIfPreviousInvocationMayStillBeRunning() {
         env.subscribe();
-        env.answer(values -> new Response.Unavailable("connection lost", true));
+        env.answer(_ -> new Response.Unavailable("connection lost", true));
         env.append(0, "a");
         env.deliver();
         env.passes(Duration.ofMinutes(7));
@@ -360,7 +360,7 @@ final class PartitionDeliveryWorkerTest {
     @ValueSource(longs = {4, 600})
     void retryAfterSetsThePause(long seconds) {
         env.subscribe();
-        env.answer(values -> env.calls.size() == 1
+        env.answer(_ -> env.calls.size() == 1
                 ? new Response.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
                 : new Response.Handled());
         env.append(0, "a");
@@ -373,7 +373,7 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void deliveryGoesOnAtTheFirstRecordThatARefusalNamesAfterThePause() {
         env.subscribe();
-        env.answer(values -> env.calls.size() == 1
+        env.answer(_ -> env.calls.size() == 1
                 ? new Response.Unavailable("busy", false, Duration.ofSeconds(4), false, Set.of(0, 1, 3))
                 : new Response.Handled());
         env.append(0, "a", "b", "c", "d");
@@ -421,7 +421,7 @@ final class PartitionDeliveryWorkerTest {
         value(env.process
                 .subscriptions()
                 .put(DeliveryEnvironment.request(Optional.of(false)), 1_000, /* startsPaused= */ false));
-        env.answer(values -> rejected(0));
+        env.answer(_ -> rejected(0));
         env.append(0, "bad");
         env.deliver();
 
@@ -453,7 +453,7 @@ final class PartitionDeliveryWorkerTest {
     void slowStoreDelaysRecordsButTheDeliveryGoesOn() {
         env.subscribe();
         env.append(0, IntStream.range(0, 150).mapToObj(Integer::toString).toArray(String[]::new));
-        env.faults.beforeEach((call, number) -> env.log.clock().advance(Duration.ofMillis(1_500)));
+        env.faults.beforeEach((_, _) -> env.log.clock().advance(Duration.ofMillis(1_500)));
         env.deliver();
 
         assertThat(env.calls.stream().flatMap(List::stream)).hasSize(150);
@@ -478,12 +478,12 @@ final class PartitionDeliveryWorkerTest {
     @Test
     void oversizedRecordDoesNotBlockDeliveryEvenIfDeadLetterLimitIsReached() {
         env.subscribe();
-        env.answer(values -> DeliveryEnvironment.failed());
+        env.answer(_ -> DeliveryEnvironment.failed());
         env.append(0, "1", "2", "3", "4", "5", "6", "7", "8", "9", "10");
         env.passes(Duration.ofHours(2));
         assertThat(env.deadLetters()).hasSize(10);
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         env.calls.clear();
         appendLargeRecord();
         env.append(0, "c");
@@ -577,7 +577,7 @@ final class PartitionDeliveryWorkerTest {
         assertThat(headers(env.deadLetters().get(1)))
                 .isEqualTo(headers(env.deadLetters().get(0)));
 
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
         env.calls.clear();
         env.passes(Duration.ofMinutes(60));
         assertThat(env.calls).as("nobody has asked for another redrive").isEmpty();

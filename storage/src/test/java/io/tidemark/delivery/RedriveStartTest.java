@@ -34,7 +34,7 @@ final class RedriveStartTest {
         assertThat(env.deadLetters()).hasSize(1);
         env.calls.clear();
         CountDownLatch requestEnded = new CountDownLatch(1);
-        env.answer(values -> {
+        env.answer(_ -> {
             called.countDown();
             ConditionWaiter.open(requestEnded);
             return new Response.Handled();
@@ -62,7 +62,7 @@ final class RedriveStartTest {
 
     private ItemStore watchedItems() {
         return (ItemStore) Proxy.newProxyInstance(
-                ItemStore.class.getClassLoader(), new Class<?>[] {ItemStore.class}, (proxy, method, arguments) -> {
+                ItemStore.class.getClassLoader(), new Class<?>[] {ItemStore.class}, (_, method, arguments) -> {
                     Object result = method.invoke(store.items(), arguments);
                     afterStoreCall.get().run();
                     return result;

@@ -122,7 +122,7 @@ final class ReplayTest {
         append(env, 0, 110);
         subscribeAtTheEnd(env);
         List<Boolean> isCalling = new ArrayList<>();
-        env.answer(values -> {
+        env.answer(_ -> {
             isCalling.add(subscriptions.isCalling(value(subscriptions.pause(TOPIC, NAME))));
             return new Response.Handled();
         });
@@ -274,7 +274,7 @@ final class ReplayTest {
             FaultInjector crash = new FaultInjector().stopAfter(call);
             try {
                 each.log.process(crash).subscriptions().replay(TOPIC, NAME, RANGE, /* restarts= */ false);
-            } catch (StoreUnavailableException e) {
+            } catch (StoreUnavailableException _) {
                 assertThat(crash.triggered()).isTrue();
             }
             each.passes(Duration.ofMinutes(1));
@@ -304,7 +304,7 @@ final class ReplayTest {
         long mark = replay().subscription().replay().orElseThrow().mark();
         env.passes(Duration.ofMinutes(6));
         env.received.clear();
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
 
         value(subscriptions.redrive(TOPIC, NAME));
         env.deliver();
@@ -334,7 +334,7 @@ final class ReplayTest {
         subscribeAtTheEnd(env);
         replay();
         List<Boolean> isDone = new ArrayList<>();
-        env.answer(values -> {
+        env.answer(_ -> {
             env.log.deleteBefore(TopicEnvironment.partition(0), 2);
             isDone.add(status().isDone());
             throw new IllegalStateException("the process dies");
@@ -405,7 +405,7 @@ final class ReplayTest {
         replay();
         env.process.topics().limitSubscribedPartitions(3);
 
-        assertThat(subscriptions.wakeDueAndMeasureLag(start -> {})).contains(Duration.ZERO);
+        assertThat(subscriptions.wakeDueAndMeasureLag(_ -> {})).contains(Duration.ZERO);
         value(env.process.topics().grow(TOPIC, 3, false));
         assertThat(env.process.topics().grow(TOPIC, 4, false).toString()).contains("POLICY_VIOLATION");
     }

@@ -44,7 +44,7 @@ final class StoreOutageTest {
         env.deliver();
         env.passes(Duration.ofMinutes(20));
         env.faults.heal();
-        env.answer(values -> env.calls.size() == 1 ? new Response.Unavailable("busy", false) : new Response.Handled());
+        env.answer(_ -> env.calls.size() == 1 ? new Response.Unavailable("busy", false) : new Response.Handled());
 
         env.passes(Duration.ofMinutes(1));
 

@@ -51,10 +51,10 @@ final class SubscriptionDeletionTest {
 
         Redriving() {
             put("function", true);
-            env.answer(values -> DeliveryEnvironment.failed());
+            env.answer(_ -> DeliveryEnvironment.failed());
             env.append(0, "a", "b");
             env.deliver();
-            env.answer(values -> new Response.Handled());
+            env.answer(_ -> new Response.Handled());
             env.calls.clear();
             value(env.process.subscriptions().redrive(TOPIC, NAME));
             partitions = List.of(
@@ -101,7 +101,7 @@ final class SubscriptionDeletionTest {
 
     @Test
     void deletionStopsARunningRedrive() {
-        env.answer(values -> {
+        env.answer(_ -> {
             value(env.process.subscriptions().delete(TOPIC, NAME));
             return new Response.Handled();
         });
@@ -138,14 +138,14 @@ final class SubscriptionDeletionTest {
         env.log.passes(Duration.ofMinutes(1));
         env.log.create(TOPIC, 2);
         state.put("function", true);
-        env.answer(values -> DeliveryEnvironment.failed());
+        env.answer(_ -> DeliveryEnvironment.failed());
         env.append(0, "new");
         env.deliver();
         // The dead letter of a redrive that has failed still belongs to the new topic.
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();
         appendAsAnEarlierRelease(env.deadLetters().get(3), env.log.clock().millis());
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
 
         value(env.process.subscriptions().redrive(TOPIC, NAME));
         env.deliver();
@@ -245,7 +245,7 @@ final class SubscriptionDeletionTest {
         env.deliver();
         env.calls.clear();
         env.append(1, "c", "d", "e");
-        env.answer(values -> {
+        env.answer(_ -> {
             env.process.topics().delete(TOPIC);
             return new Response.Handled();
         });
@@ -258,7 +258,7 @@ final class SubscriptionDeletionTest {
 
     @Test
     void deletionOfTheDeadLettersStopsARunningRedrive() {
-        env.answer(values -> {
+        env.answer(_ -> {
             env.process.topics().delete(DEAD);
             return new Response.Handled();
         });
@@ -270,14 +270,14 @@ final class SubscriptionDeletionTest {
 
     @Test
     void pauseHoldsARunningRedriveUntilTheResume() {
-        env.answer(values -> {
+        env.answer(_ -> {
             value(env.process.subscriptions().pause(TOPIC, NAME));
             return new Response.Handled();
         });
         env.deliver();
         env.passes(Duration.ofMinutes(10));
         assertThat(env.calls).containsExactly(List.of("a"));
-        env.answer(values -> new Response.Handled());
+        env.answer(_ -> new Response.Handled());
 
         value(env.process.subscriptions().resume(TOPIC, NAME));
         env.deliver();

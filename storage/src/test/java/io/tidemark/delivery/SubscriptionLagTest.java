@@ -82,6 +82,6 @@ final class SubscriptionLagTest {
     }
 
     private Optional<Duration> measure() {
-        return env.log.process(faults).subscriptions().wakeDueAndMeasureLag(lost -> {});
+        return env.log.process(faults).subscriptions().wakeDueAndMeasureLag(_ -> {});
     }
 }

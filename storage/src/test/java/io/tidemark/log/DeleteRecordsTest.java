@@ -148,7 +148,7 @@ final class DeleteRecordsTest {
     void deleteRecordsTimesOutAfterTooManyWriteConflicts() {
         append(100);
         long[] next = {1};
-        FaultInjector racing = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector racing = new FaultInjector().beforeEach((call, _) -> {
             if (call.isHeadUpdate()) {
                 assertThat(delete(process, next[0]++)).isInstanceOf(ResultOrError.Success.class);
             }

@@ -203,7 +203,7 @@ final class FetchTest {
     @Test
     void timeOfSlowReadsCountsTowardTheWait() {
         List<Duration> pauses = new ArrayList<>();
-        FaultInjector slow = new FaultInjector().afterEach(call -> env.passes(Duration.ofMillis(400)));
+        FaultInjector slow = new FaultInjector().afterEach(_ -> env.passes(Duration.ofMillis(400)));
 
         fetch(env.process(slow, environment(pauses, Integer.MAX_VALUE)), 0, Duration.ofSeconds(2));
 

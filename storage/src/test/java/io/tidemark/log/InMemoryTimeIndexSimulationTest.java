@@ -176,7 +176,7 @@ final class InMemoryTimeIndexSimulationTest {
             }
             Optional<ProducerEpoch> writer = isTransactional ? producer : Optional.empty();
             List<ProduceRequest> requests = Stream.generate(
-                            () -> new ProduceRequest(writer.map(any -> TRANSACTIONAL_ID), List.of(anyBatch(writer))))
+                            () -> new ProduceRequest(writer.map(_ -> TRANSACTIONAL_ID), List.of(anyBatch(writer))))
                     .limit(1 + random.nextInt(3))
                     .toList();
             if (process.beginProduce(requests, this).get().stream()
@@ -282,7 +282,7 @@ final class InMemoryTimeIndexSimulationTest {
                     .forEach(range -> objects().delete(List.of(range.key())));
             LogRepair repair = new LogRepair(
                     SizeRoutingObjectStore.bucketOf(objects()), items(), Optional.empty(), false, environment());
-            repair.survey(name -> {}).plans().forEach(plan -> {
+            repair.survey(_ -> {}).plans().forEach(plan -> {
                 repair.repair(plan);
                 count("repair");
             });

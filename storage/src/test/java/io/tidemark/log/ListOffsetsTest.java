@@ -58,7 +58,7 @@ final class ListOffsetsTest {
     @Test
     void offsetOrEndNeverSkipsARecordThatIsAppendedMeanwhile() {
         value(produce(process, 0, plain("old", 10)));
-        FaultInjector writer = new FaultInjector().afterEach(call -> value(produce(process, 0, plain("old", 10))));
+        FaultInjector writer = new FaultInjector().afterEach(_ -> value(produce(process, 0, plain("old", 10))));
         long[] endWhenTheHeadWasRead = {-1};
         writer.beforeFirst(
                 call -> call.key().endsWith(" H"),
@@ -237,7 +237,7 @@ final class ListOffsetsTest {
         }
         List<Runnable> offered = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
-        StoreInterceptor counting = new FaultInjector().beforeEach((call, number) -> {
+        StoreInterceptor counting = new FaultInjector().beforeEach((call, _) -> {
             if (call.isForObjects()) {
                 seen.add(offered.size());
             }

@@ -72,7 +72,7 @@ final class MultiPartitionFetcherTest {
     void batchesAreReadIntoTheCallersBuffer() {
         ByteBuffer buffer = ByteBuffer.allocateDirect(2 * size);
 
-        FetchResult answer = process.fetch(List.of(request(0, 2, PLENTY)), PLENTY, sizeBytes -> buffer)
+        FetchResult answer = process.fetch(List.of(request(0, 2, PLENTY)), PLENTY, _ -> buffer)
                 .get(0);
 
         assertThat(((FetchedBatches) answer).bytes()).isEqualTo(buffer);

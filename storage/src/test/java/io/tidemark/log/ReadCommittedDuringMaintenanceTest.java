@@ -41,7 +41,7 @@ final class ReadCommittedDuringMaintenanceTest {
             AtomicInteger count = new AtomicInteger();
             int chosen = at;
             FaultInjector faults = new FaultInjector()
-                    .beforeFirst(call -> count.incrementAndGet() == chosen, () -> deleteAndRemoveAll(env));
+                    .beforeFirst(_ -> count.incrementAndGet() == chosen, () -> deleteAndRemoveAll(env));
             TransactionWritingProcess reader = new TransactionWritingProcess(env, faults);
 
             FetchResult answer = reader.tryFetchCommitted(0, 0, 1 << 20);
@@ -78,7 +78,7 @@ final class ReadCommittedDuringMaintenanceTest {
                 int chosen = at;
                 FaultInjector stopping = new FaultInjector().stopAfter(stop);
                 TransactionWritingProcess reader = new TransactionWritingProcess(
-                        env, new FaultInjector().beforeFirst(call -> count.incrementAndGet() == chosen, () -> {
+                        env, new FaultInjector().beforeFirst(_ -> count.incrementAndGet() == chosen, () -> {
                                     deleteAll(env);
                                     remove(env, stopping);
                                 }));
@@ -152,7 +152,7 @@ final class ReadCommittedDuringMaintenanceTest {
     private static int callsOfOneFetch(TailPageOrSegment location) {
         TopicEnvironment env = createLog(location);
         AtomicInteger count = new AtomicInteger();
-        FaultInjector faults = new FaultInjector().beforeFirst(call -> count.incrementAndGet() == 0, () -> {});
+        FaultInjector faults = new FaultInjector().beforeFirst(_ -> count.incrementAndGet() == 0, () -> {});
         assertThat(new TransactionWritingProcess(env, faults)
                         .fetchCommitted(0, 0)
                         .batches())

@@ -145,7 +145,7 @@ final class AddBatchLocationsStepTest {
             FaultInjector faults = new FaultInjector().stopAfter(call);
             try {
                 stopped.run(faults, SEAL, MERGE);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 assertThat(faults.triggered()).isTrue();
             }
             stopped.assertAudited("stopped after call " + call);

@@ -108,7 +108,7 @@ final class AppendsDuringMaintenanceTest {
      */
     private FaultInjector concurrentAppends() {
         AtomicInteger objectCalls = new AtomicInteger();
-        return new FaultInjector().beforeEach((call, number) -> {
+        return new FaultInjector().beforeEach((call, _) -> {
             if (!call.isForObjects() || objectCalls.getAndIncrement() % 16 == 0) {
                 append();
             }

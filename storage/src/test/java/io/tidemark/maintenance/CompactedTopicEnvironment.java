@@ -134,7 +134,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
 
     /** Appends a batch as part of this transaction. The first batch starts the transaction. */
     void appendIn(ProducerEpoch transaction, String... records) {
-        List<Long> offsets = open.computeIfAbsent(transaction, begun -> new ArrayList<>());
+        List<Long> offsets = open.computeIfAbsent(transaction, _ -> new ArrayList<>());
         ProducerIdAndSequence idAndSequence =
                 new ProducerIdAndSequence(transaction.producerId(), transaction.epoch(), offsets.size());
         Bytes batch =
@@ -239,7 +239,7 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
         Optional<String> token = Optional.empty();
         do {
             RangePage page = value(reader.readRange(
-                    query, token, new PageLimits(pageRecords, 1 << 20, record -> 100, RequestDeadline.NONE)));
+                    query, token, new PageLimits(pageRecords, 1 << 20, _ -> 100, RequestDeadline.NONE)));
             pages.add(page);
             token = page.nextToken();
         } while (token.isPresent());

@@ -106,7 +106,7 @@ final class CompactionCrashTest {
     void compactionCompletesDespiteContinuousAppends() {
         CompactedTopicEnvironment compacted = filled(5);
         FaultInjector watched = new FaultInjector()
-                .beforeEach((call, number) -> compacted.append("k" + number % KEYS + "=all the while@" + number));
+                .beforeEach((_, number) -> compacted.append("k" + number % KEYS + "=all the while@" + number));
 
         MaintenanceReport report = compacted.runDue(watched);
 

@@ -76,7 +76,7 @@ final class CompactionInSeveralRunsCrashTest {
             CompactedTopicEnvironment compacted = startCompaction(at);
             FaultInjector stopping = new FaultInjector().stopAt(at, stop);
             try {
-                new LimitedCompactionRunner(compacted).run(stopping, run.calls, call -> {});
+                new LimitedCompactionRunner(compacted).run(stopping, run.calls, _ -> {});
             } catch (StoreUnavailableException stopped) {
                 assertThat(stopping.count()).as(where).isGreaterThanOrEqualTo(at);
             }
@@ -141,7 +141,7 @@ final class CompactionInSeveralRunsCrashTest {
     private static int callsOf(RunLength run) {
         CompactedTopicEnvironment compacted = startCompaction(1);
         FaultInjector watched = new FaultInjector();
-        MaintenanceStepResult outcome = new LimitedCompactionRunner(compacted).run(watched, run.calls, call -> {});
+        MaintenanceStepResult outcome = new LimitedCompactionRunner(compacted).run(watched, run.calls, _ -> {});
         assertThat(outcome)
                 .isInstanceOf(
                         run == RunLength.COMPLETES

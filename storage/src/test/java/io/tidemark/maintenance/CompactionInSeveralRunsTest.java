@@ -107,7 +107,7 @@ final class CompactionInSeveralRunsTest {
         for (; compacted.offsets().cleaned() < end; runs++) {
             assertThat(runs).isLessThan(16);
             FaultInjector slow =
-                    new FaultInjector().beforeEach((call, number) -> compacted.passes(Duration.ofSeconds(9)));
+                    new FaultInjector().beforeEach((_, _) -> compacted.passes(Duration.ofSeconds(9)));
             MaintenanceReport report = compacted.runDue(slow);
             assertThat(report.failed()).isEmpty();
             assertThat(report.skipped()).isEmpty();

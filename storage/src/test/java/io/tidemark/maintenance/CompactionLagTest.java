@@ -20,7 +20,7 @@ final class CompactionLagTest {
 
     @Test
     void lagGrowsWhileSegmentsComeFasterThanPassesEnd() {
-        List<Duration> lags = lagsOfRuns(40, run -> true);
+        List<Duration> lags = lagsOfRuns(40, _ -> true);
 
         assertThat(lags.subList(30, 40)).allMatch(lag -> lag.compareTo(ALARM) > 0);
         assertThat(lags.get(39)).isGreaterThan(lags.get(20));

@@ -221,7 +221,7 @@ final class CompactionOfTransactionsTest {
         return compacted.fetch(0, A_LOT).batches().stream()
                 .filter(StoredBatch::isControl)
                 .map(marker -> marker.baseOffset()
-                        + marker.deleteHorizonMs().map(horizon -> " stamped").orElse(" unstamped"))
+                        + marker.deleteHorizonMs().map(_ -> " stamped").orElse(" unstamped"))
                 .toList();
     }
 

@@ -76,7 +76,7 @@ final class ConcurrentChangeDuringMaintenanceTest {
     void concurrentAppendsDoNotBlockMaintenance(ChangeDuringMaintenance change) {
         PendingMaintenanceEnvironment maintained = new PendingMaintenanceEnvironment(5);
         FaultInjector watched = new FaultInjector();
-        watched.beforeEach((call, number) -> {
+        watched.beforeEach((_, number) -> {
             if (number % 3 == 0) {
                 change.action.accept(maintained);
             }

@@ -152,7 +152,7 @@ final class EraseKeysStepTest {
     void timeOfTheAppendNamesTheTombstoneToo() {
         log.append("k=v@1");
         log.configure("message.timestamp.type", "LogAppendTime");
-        request(new FaultInjector().beforeEach((call, number) -> log.passes(Duration.ofMillis(1))));
+        request(new FaultInjector().beforeEach((_, _) -> log.passes(Duration.ofMillis(1))));
 
         assertThat(runDue().failed()).isEmpty();
 
@@ -409,7 +409,7 @@ final class EraseKeysStepTest {
         log.erase("k");
         log.run(Set.of(SEAL, MERGE));
         AtomicInteger writes = new AtomicInteger();
-        FaultInjector calls = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector calls = new FaultInjector().beforeEach((call, _) -> {
             if (call.isWrite() && call.key().endsWith(" C") && writes.incrementAndGet() == write) {
                 SwapItem.read(log.items(), log.partition).write(log.items(), log.partition, new Random(9));
             }

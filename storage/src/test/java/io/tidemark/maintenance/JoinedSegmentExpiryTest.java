@@ -51,15 +51,15 @@ final class JoinedSegmentExpiryTest {
         join(-1);
         Instant due = times.get(4).plus(RETENTION);
 
-        assertThat(logStartAt(due, (lastOffset, dueMs) -> false)).isEqualTo(4);
-        assertThat(logStartAt(due.plusMillis(1), (lastOffset, dueMs) -> false)).isEqualTo(5);
+        assertThat(logStartAt(due, (_, _) -> false)).isEqualTo(4);
+        assertThat(logStartAt(due.plusMillis(1), (_, _) -> false)).isEqualTo(5);
     }
 
     @Test
     void batchThatATableStillNeedsStays() {
         join(-1);
 
-        assertThat(logStartAt(log.now(), (lastOffset, dueMs) -> lastOffset >= 2))
+        assertThat(logStartAt(log.now(), (lastOffset, _) -> lastOffset >= 2))
                 .isEqualTo(2);
     }
 
@@ -67,6 +67,6 @@ final class JoinedSegmentExpiryTest {
     void batchWithoutATimeStaysWithItsSegment() {
         join(2);
 
-        assertThat(logStartAt(log.now(), (lastOffset, dueMs) -> false)).isEqualTo(2);
+        assertThat(logStartAt(log.now(), (_, _) -> false)).isEqualTo(2);
     }
 }

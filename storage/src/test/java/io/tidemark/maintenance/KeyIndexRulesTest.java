@@ -202,7 +202,7 @@ final class KeyIndexRulesTest {
     private Optional<ConditionalWriteOutcome.Reason> check(String key, StoreInterceptor calls) {
         ConditionCheck check = ConflictSearch.factory(
                         new PartitionReader(new PartitionHeadStore(log.items()), log.objects(calls)), log.environment())
-                .create(log.topic, 0, 0, Set.of(Bytes.utf8(key)), RequestDeadline.NONE, bytes -> {});
+                .create(log.topic, 0, 0, Set.of(Bytes.utf8(key)), RequestDeadline.NONE, _ -> {});
         assertThat(check.checkPart(log.head(log.partition)))
                 .isEqualTo(check.unmet().isEmpty());
         return check.unmet().map(ConditionalWriteOutcome.Unmet::reason);

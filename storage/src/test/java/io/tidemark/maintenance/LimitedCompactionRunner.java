@@ -29,7 +29,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     }
 
     MaintenanceStepResult run(int calls) {
-        return run(new FaultInjector(), calls, call -> {});
+        return run(new FaultInjector(), calls, _ -> {});
     }
 
     /**
@@ -39,7 +39,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
      * @param beforeCall hook that runs before each store call, with the call's index
      */
     MaintenanceStepResult run(FaultInjector watched, int maxCalls, IntConsumer beforeCall) {
-        watched.beforeEach((call, number) -> {
+        watched.beforeEach((_, number) -> {
             compacted.passes(CALL);
             beforeCall.accept(number);
         });

@@ -63,7 +63,7 @@ final class LookupDuringMaintenanceTest {
     void lookupIsCorrectWhileMaintenanceIsPausedAtAnyStoreCall(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
         ReadingProcess reader = new ReadingProcess(log);
-        log.run(new FaultInjector().beforeEach((call, number) -> {
+        log.run(new FaultInjector().beforeEach((call, _) -> {
             LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "before " + call));
         }));
         LookupOrFetch.all(log).forEach(request -> reader.send(request, new FaultInjector(), "after the run"));

@@ -140,7 +140,7 @@ final class MaintenanceBacklogTest {
     }
 
     private StoreInterceptor slow(StoreCall.CallType kind, Duration each) {
-        return new FaultInjector().beforeEach((call, number) -> {
+        return new FaultInjector().beforeEach((call, _) -> {
             if (call.kind() == kind && call.key().startsWith(SHARD + " ")) {
                 env.passes(each);
             }

@@ -89,7 +89,7 @@ final class MaintenanceLagsTest {
 
     @Test
     void maintenanceContinuesIfStartTimeOfLastRunCannotBeRead() {
-        MaintenanceRunner failing = maintenance(new FaultInjector().beforeEach((call, number) -> {
+        MaintenanceRunner failing = maintenance(new FaultInjector().beforeEach((call, _) -> {
             if (call.key().equals("N run")) {
                 throw new StoreUnavailableException(Effect.NONE, "down");
             }

@@ -101,7 +101,7 @@ final class MaintenanceQueueHandlingTest {
         MaintenanceReport report;
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             report = run(
-                    new FaultInjector().beforeEach((call, number) -> {
+                    new FaultInjector().beforeEach((call, _) -> {
                         if (call.key().startsWith(shard + " due#") && call.kind() == StoreCall.CallType.QUERY) {
                             throw new StoreUnavailableException(Effect.NONE, "down");
                         }
@@ -162,7 +162,7 @@ final class MaintenanceQueueHandlingTest {
 
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             // A run has time for the damaged partitions, and for no other.
-            StoreInterceptor slow = new FaultInjector().beforeEach((call, number) -> {
+            StoreInterceptor slow = new FaultInjector().beforeEach((call, _) -> {
                 if (call.key().endsWith(" H") && !call.key().contains(topic.id().toString())) {
                     env.passes(Duration.ofSeconds(3));
                 }
@@ -190,7 +190,7 @@ final class MaintenanceQueueHandlingTest {
         PartitionMaintenanceTask oldest = PartitionMaintenanceTask.notBefore(
                 topic.name(), topic.partition(0), env.now().minus(Duration.ofDays(1)));
         env.items().put(oldest.key(), oldest.encode(), List.of());
-        StoreInterceptor faults = new FaultInjector().beforeEach((call, number) -> {
+        StoreInterceptor faults = new FaultInjector().beforeEach((call, _) -> {
             if (call.kind() == StoreCall.CallType.GET && call.key().startsWith(slow + " ")) {
                 env.passes(BUDGET.multipliedBy(9).dividedBy(10));
             }

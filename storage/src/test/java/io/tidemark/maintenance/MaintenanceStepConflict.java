@@ -71,7 +71,7 @@ enum MaintenanceStepConflict {
             },
             Duration.ofMinutes(21),
             MaintenanceStepConflict::rewriteSegment,
-            head -> true),
+            _ -> true),
     /** Test case: two processes race to merge the same page. After the winner commits, a producer appends. */
     MERGE(
             MaintenanceStepName.MERGE,

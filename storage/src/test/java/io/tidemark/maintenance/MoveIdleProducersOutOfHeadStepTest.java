@@ -65,7 +65,7 @@ final class MoveIdleProducersOutOfHeadStepTest {
 
     private MoveIdleProducersOutOfHeadStep step(ItemStore items) {
         RuntimeEnvironment environment = new RuntimeEnvironment(
-                new ManualClock(heads.now().toEpochMilli()), new Random(1), pause -> {}, Runnable::run);
+                new ManualClock(heads.now().toEpochMilli()), new Random(1), _ -> {}, Runnable::run);
         return new MoveIdleProducersOutOfHeadStep(items, environment, new LruCache<>(10));
     }
 

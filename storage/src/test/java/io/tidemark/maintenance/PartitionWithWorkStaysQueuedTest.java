@@ -128,7 +128,7 @@ final class PartitionWithWorkStaysQueuedTest {
         env.swept();
         FaultInjector faults = new FaultInjector();
         boolean[] appended = {false};
-        faults.beforeEach((call, number) -> {
+        faults.beforeEach((_, _) -> {
             if (!appended[0] && !env.head(topic.partition(0)).tail().isEmpty() && hasPage(topic)) {
                 appended[0] = true;
                 env.append(topic, 0, 2);
@@ -149,7 +149,7 @@ final class PartitionWithWorkStaysQueuedTest {
     private Topic merged() {
         Topic topic = env.create("orders", 1);
         for (int segment = 0; segment < 2; segment++) {
-            IntStream.range(0, 20).forEach(i -> env.append(topic, 0, 5));
+            IntStream.range(0, 20).forEach(_ -> env.append(topic, 0, 5));
             env.mergeAll();
         }
         deleteDueEntries(env, topic.partition(0));

@@ -72,7 +72,7 @@ final class RandomCompactionTest {
 
         void run() {
             for (int step = 0; step < STEPS; step++) {
-                IntStream.range(0, random.nextInt(12)).forEach(i -> log.append(number++));
+                IntStream.range(0, random.nextInt(12)).forEach(_ -> log.append(number++));
                 maintain(2);
                 if (step % CHECK_EVERY == 0) {
                     CompactionOfTransactionsTest.check(compacted, "step " + step);
@@ -99,7 +99,7 @@ final class RandomCompactionTest {
             }
             int meets = depth > 1 && random.nextBoolean() ? 1 + random.nextInt(MAX_CALL) : -1;
             Duration each = Duration.ofSeconds(List.of(0, 0, 4, 15, 70).get(random.nextInt(5)));
-            stores.beforeEach((call, number) -> {
+            stores.beforeEach((_, number) -> {
                 compacted.passes(each);
                 if (number == meets) {
                     other(depth - 1);
@@ -116,7 +116,7 @@ final class RandomCompactionTest {
             switch (random.nextInt(8)) {
                 case 0, 1 ->
                     new LimitedCompactionRunner(compacted, random.nextBoolean() ? 100 : 1 << 20)
-                            .run(stores, random.nextInt(30), call -> {});
+                            .run(stores, random.nextInt(30), _ -> {});
                 case 2, 3 -> run(stores, MaintenanceRequest.due(BUDGET));
                 case 4 -> {
                     compacted.passes(Duration.ofHours(25));
@@ -142,7 +142,7 @@ final class RandomCompactionTest {
 
         private void other(int depth) {
             switch (random.nextInt(5)) {
-                case 0 -> IntStream.range(0, random.nextInt(20)).forEach(i -> log.append(number++));
+                case 0 -> IntStream.range(0, random.nextInt(20)).forEach(_ -> log.append(number++));
                 case 1 -> {
                     long low = compacted.offsets().low();
                     long high = compacted.offsets().high();

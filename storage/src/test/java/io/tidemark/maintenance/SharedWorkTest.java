@@ -320,7 +320,7 @@ final class SharedWorkTest {
         fill(env, 1, 32);
         FaultInjector calls = new FaultInjector();
 
-        env.process(calls).maintenance().run(SharedObjectEnvironment.DUE, new MaintenanceHelpers(1, deadline -> {}));
+        env.process(calls).maintenance().run(SharedObjectEnvironment.DUE, new MaintenanceHelpers(1, _ -> {}));
 
         assertThat(calls.calls().stream()
                         .takeWhile(call -> !(call.isWrite() && call.key().contains(" due#"))))

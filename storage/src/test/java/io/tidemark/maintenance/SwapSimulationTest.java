@@ -130,7 +130,7 @@ final class SwapSimulationTest {
             actors.add(repeat(0, this::read));
             actors.add(repeat(0, this::read));
             actors.add(repeat(0, this::lookUp));
-            actors.add(repeat(0, process -> backUp()));
+            actors.add(repeat(0, _ -> backUp()));
             scheduler.run(actors);
             observe();
             log.assertNoRecordLost("after the faults");

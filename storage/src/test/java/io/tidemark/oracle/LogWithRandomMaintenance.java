@@ -72,7 +72,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
         return new MaintenanceRunner(
                 stores.objects(),
                 stores.items(),
-                new RuntimeEnvironment(clock, new Random(seed), duration -> {}, Runnable::run),
+                new RuntimeEnvironment(clock, new Random(seed), _ -> {}, Runnable::run),
                 MaintenanceSettings.USUAL);
     }
 
@@ -123,7 +123,7 @@ final class LogWithRandomMaintenance implements ComparedLog {
             assertThat(local.get(i).offset()).isEqualTo(Math.max(earliest.get(i).offset(), behindTier));
         }
         return timestamp == -5
-                ? tiered.stream().map(answer -> ListOffsetsOutcome.NO_MATCH).toList()
+                ? tiered.stream().map(_ -> ListOffsetsOutcome.NO_MATCH).toList()
                 : earliest;
     }
 

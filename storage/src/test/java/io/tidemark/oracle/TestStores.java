@@ -98,7 +98,7 @@ record TestStores(ObjectStore objects, ItemStore items, Function<TestProcess, Co
 
     /** Returns a new Tidemark instance on these stores. Its caches are empty, as after the start of a process. */
     TestProcess tidemark(Clock clock, long seed) {
-        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(seed), duration -> {}, CALLER);
+        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(seed), _ -> {}, CALLER);
         LogStores stores = items instanceof InMemoryTimeIndex index
                 ? LogStores.withTimeIndex(objects, index, environment)
                 : LogStores.of(objects, items, environment);

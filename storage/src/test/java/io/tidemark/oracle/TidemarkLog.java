@@ -41,7 +41,7 @@ final class TidemarkLog implements ComparedLog {
     public Errors createTopic(String topic, int partitions, Map<String, String> configs) {
         return answered(
                 tidemark.topics().create(new NewTopic(topic, Optional.of(partitions), configs)),
-                created -> Errors.NONE,
+                _ -> Errors.NONE,
                 TidemarkLog::errorOf);
     }
 

@@ -114,7 +114,7 @@ final class BackgroundSealTest {
         for (int i = 0; i < 20; i++) {
             append(TailWriter.SEAL_LENGTH);
             paused = Duration.ZERO;
-            faults.withCause(Kind.THROTTLED).fail(call -> paused.isZero());
+            faults.withCause(Kind.THROTTLED).fail(_ -> paused.isZero());
             runTasks();
             seconds.add(paused.toSeconds());
         }

@@ -56,7 +56,7 @@ final class FastPathFailuresTest {
         FetchRequest request = new FetchRequest(
                 log.partition(0), 0, 1, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty());
 
-        log.process(withBugIn(call -> true)).log().prefetcher().start(List.of(request), Runnable::run);
+        log.process(withBugIn(_ -> true)).log().prefetcher().start(List.of(request), Runnable::run);
 
         assertThat(messages.lines(Level.SEVERE)).singleElement().asString().startsWith("SEVERE prefetch failed");
     }

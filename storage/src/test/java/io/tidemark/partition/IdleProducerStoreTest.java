@@ -78,7 +78,7 @@ final class IdleProducerStoreTest {
         offloadAll(StoreInterceptor.NONE);
         append(1);
         FaultInjector slow = new FaultInjector();
-        slow.beforeFirst(call -> slow.count(CallType.PUT) == 2, () -> {
+        slow.beforeFirst(_ -> slow.count(CallType.PUT) == 2, () -> {
             append(2);
             offloadAll(StoreInterceptor.NONE);
         });

@@ -24,7 +24,7 @@ final class SharedWindowsTest {
     private final FaultInjector calls = new FaultInjector();
     private final MemoryBudget memory = new MemoryBudget("test", 200_000);
     private final SharedWindows windows =
-            new SharedWindows(new InterceptedObjectStore(objects, calls), pause -> {}, memory);
+            new SharedWindows(new InterceptedObjectStore(objects, calls), _ -> {}, memory);
 
     @Test
     void smallRangeOverTheBeginOfTheNextWindowNeedsNoSecondGet() {
@@ -82,7 +82,7 @@ final class SharedWindowsTest {
     void failedWindowIsDownloadedAgain() {
         store("data/a", 100);
         List<ObjectRange> range = List.of(new ObjectRange("data/a", 5, 10));
-        calls.fail(call -> true);
+        calls.fail(_ -> true);
 
         assertThatThrownBy(() -> windows.getAll(range)).isInstanceOf(StoreUnavailableException.class);
         assertThat(memory.usedBytes()).isZero();

@@ -101,6 +101,6 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
 
     private static FaultInjector loseResponses(int count) {
         FaultInjector faults = new FaultInjector();
-        return faults.loseIf(call -> faults.count() <= count ? Optional.of(Loss.LOST_REPLY) : Optional.empty());
+        return faults.loseIf(_ -> faults.count() <= count ? Optional.of(Loss.LOST_REPLY) : Optional.empty());
     }
 }

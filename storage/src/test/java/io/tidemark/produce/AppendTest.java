@@ -125,7 +125,7 @@ final class AppendTest {
 
     @Test
     void appendFailsIfAnotherObjectAlreadyHasTheKeyOfItsUpload() {
-        StoreInterceptor gate = new FaultInjector().beforeEach((call, number) -> {
+        StoreInterceptor gate = new FaultInjector().beforeEach((call, _) -> {
             if (call.kind() == CallType.PUT_OBJECT) {
                 assertThat(env.objects().putIfAbsent(call.key(), Bytes.utf8("another's")))
                         .isTrue();

@@ -25,7 +25,7 @@ final class ConcurrentAppendTest {
     @Exhaustive
     void appendSucceedsEvenIfOtherWritersKeepFillingTheTail() {
         AtomicInteger filled = new AtomicInteger();
-        FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector gate = new FaultInjector().beforeEach((call, _) -> {
             int free = AppendDecision.MAX_TAIL_LENGTH - env.head(0).tail().size();
             if (call.isHeadUpdate() && filled.get() < TIMES && free > 0) {
                 for (int i = 0; i < free; i++) {
@@ -47,7 +47,7 @@ final class ConcurrentAppendTest {
         // counter forces a running append to retry.
         ItemUpdate fenceAppends =
                 ItemUpdate.builder().add(PartitionHead.FENCING_COUNTER, 1).build();
-        FaultInjector gate = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector gate = new FaultInjector().beforeEach((call, _) -> {
             if (call.isHeadUpdate() && env.head(0).fencing().fencingCounter() < TIMES) {
                 env.items().update(PartitionHead.key(env.topic().partition(0)), fenceAppends);
             }

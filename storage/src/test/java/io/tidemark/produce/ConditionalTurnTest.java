@@ -72,7 +72,7 @@ final class ConditionalTurnTest {
         List<CompletableFuture<Long>> appends = new ArrayList<>();
         List<Boolean> passed = new ArrayList<>();
 
-        String outcome = ANN.appendIf(own, sameKey(0), bytes -> {
+        String outcome = ANN.appendIf(own, sameKey(0), _ -> {
             appends.add(startUntilItWaits(() -> BOB.append(own)));
             passed.add(appends.getLast().isDone());
         });
@@ -90,7 +90,7 @@ final class ConditionalTurnTest {
         faults.afterEach(call -> {
             if (call.kind() == CallType.PUT_OBJECT && !isBehind.getAndSet(true)) {
                 IntStream.range(0, limitBytes / 1_000_000 + 1)
-                        .forEach(i -> BOB.sized(1_000_000).append(other));
+                        .forEach(_ -> BOB.sized(1_000_000).append(other));
                 BOB.append(own);
             }
         });
@@ -130,7 +130,7 @@ final class ConditionalTurnTest {
         TestProcess server = env.process(isLocal ? new FaultInjector().local() : new FaultInjector());
         AtomicBoolean ends = new AtomicBoolean();
         List<CompletableFuture<Boolean>> busy = IntStream.range(0, 16)
-                .mapToObj(i -> start(() -> {
+                .mapToObj(_ -> start(() -> {
                     while (!ends.get()) {
                         BOB.append(server);
                     }

@@ -159,7 +159,7 @@ final class ConditionalWriteTest {
 
         assertThat(write.appendIf(own, sameKey(0))).isEqualTo("repeated 1");
         assertThat(write.appendIf(own, sameKey(99))).isEqualTo("repeated 1");
-        IntStream.range(0, 16).forEach(i -> BOB.append(other));
+        IntStream.range(0, 16).forEach(_ -> BOB.append(other));
         assertThat(env.head(0).producers()).as("the key is offloaded").isEmpty();
         assertThat(write.appendIf(env.process(), sameKey(0))).isEqualTo("repeated 1");
         env.deleteBefore(partition(0), 5);
@@ -171,7 +171,7 @@ final class ConditionalWriteTest {
         TestWrite write = ANN.repeatable("order 9");
         faults.beforeFirst(StoreCall::isHeadUpdate, () -> {
             write.appendIf(other, sameKey(0));
-            IntStream.range(0, 16).forEach(i -> BOB.append(other));
+            IntStream.range(0, 16).forEach(_ -> BOB.append(other));
         });
 
         assertThat(write.appendIf(own, sameKey(0))).isEqualTo("repeated 0");
@@ -234,7 +234,7 @@ final class ConditionalWriteTest {
         BOB.append(other);
         long batchBytes = env.head(0).sizeBytes();
         AtomicInteger overtaken = new AtomicInteger();
-        faults.beforeEach((call, number) -> {
+        faults.beforeEach((call, _) -> {
             if (call.isHeadUpdate() && overtaken.incrementAndGet() <= 5) {
                 BOB.append(other);
             }
@@ -249,7 +249,7 @@ final class ConditionalWriteTest {
 
     @Test
     void writeGivesUpAfterTwentyConflictsWithoutPauses() {
-        faults.beforeEach((call, number) -> {
+        faults.beforeEach((call, _) -> {
             if (call.isHeadUpdate()) {
                 BOB.append(other);
             }
@@ -266,7 +266,7 @@ final class ConditionalWriteTest {
     @Test
     @Exhaustive
     void checkEndsAfterTheBytesOfOnePageAndNeverPassesARecordThatCounts() {
-        IntStream.range(0, 70).forEach(i -> BOB.sized(1_000_000).append(other));
+        IntStream.range(0, 70).forEach(_ -> BOB.sized(1_000_000).append(other));
         ANN.append(other);
 
         assertThat(ANN.appendIf(own, sameKey(0))).isEqualTo("UNFINISHED 68");

@@ -96,7 +96,7 @@ final class GroupCommitAppenderTest {
 
     @Test
     void batchIsUploadedAgainIfTheSweepDeletesItsObjectBeforeTheHeadUpdate() throws InterruptedException {
-        faults.beforeFirst(call -> faults.count(CallType.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
+        faults.beforeFirst(_ -> faults.count(CallType.PUT_OBJECT) == 2, () -> time.sleep(SLOW_CALL.dividedBy(2)));
         beforeSecondUpdate(() -> env.maintain(
                 StoreInterceptor.NONE,
                 new MaintenanceRequest(Duration.ofMinutes(1), Set.of(MaintenanceStepName.SWEEP), Set.of())));
@@ -154,7 +154,7 @@ final class GroupCommitAppenderTest {
 
     @Test
     void idempotentAppendsSucceedWhileAnotherProcessKeepsAppending() throws InterruptedException {
-        faults.beforeEach((call, number) -> {
+        faults.beforeEach((call, _) -> {
             if (call.isHeadUpdate()) {
                 value(produce(env.process(), 0, plain("other", 1)));
             }

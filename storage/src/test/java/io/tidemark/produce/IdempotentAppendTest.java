@@ -116,9 +116,9 @@ final class IdempotentAppendTest {
     void produceReadsUncachedPartitionHeadsInParallel() {
         ExecutorService pool = Executors.newCachedThreadPool();
         try {
-            RuntimeEnvironment environment = new RuntimeEnvironment(env.clock(), new Random(1), duration -> {}, pool);
+            RuntimeEnvironment environment = new RuntimeEnvironment(env.clock(), new Random(1), _ -> {}, pool);
             CountDownLatch bothHeads = new CountDownLatch(2);
-            FaultInjector waiting = new FaultInjector().beforeEach((call, number) -> {
+            FaultInjector waiting = new FaultInjector().beforeEach((call, _) -> {
                 if (call.key().endsWith(" H")) {
                     bothHeads.countDown();
                     ConditionWaiter.open(bothHeads);

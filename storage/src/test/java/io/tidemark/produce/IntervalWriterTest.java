@@ -143,12 +143,12 @@ final class IntervalWriterTest {
     @Test
     void connectionNearItsLimitOfRequestsIsFlushedEarly() throws InterruptedException {
         assertFlushedEarly(() ->
-                IntStream.range(0, ClientPace.MAX_HELD_REQUESTS).forEach(i -> send("a", 1, plain("v", 1))));
+                IntStream.range(0, ClientPace.MAX_HELD_REQUESTS).forEach(_ -> send("a", 1, plain("v", 1))));
     }
 
     @Test
     void fullWindowOfABulkProducerIsFlushedEarly() throws InterruptedException {
-        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(i -> send("a", 1, kibibytes(16))));
+        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(_ -> send("a", 1, kibibytes(16))));
     }
 
     @ParameterizedTest
@@ -159,7 +159,7 @@ final class IntervalWriterTest {
         Bytes batch = BatchWriter.write(List.of(record), codec, Optional.empty(), false);
         assertThat(batch.size()).isLessThan(2_000);
 
-        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(i -> send("a", 1, batch)));
+        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(_ -> send("a", 1, batch)));
     }
 
     @Test
@@ -447,9 +447,9 @@ final class IntervalWriterTest {
 
     @Test
     void requestWithoutAcknowledgementIsNeverPrompt() throws InterruptedException {
-        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ false, false, false, cause -> {});
+        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ false, false, false, _ -> {});
         server.run(() -> IntStream.range(0, 8)
-                .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
+                .forEach(_ -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
         assertThat(server.writer.promptRequests()).isZero();
         assertThat(server.values(0)).hasSize(8);
@@ -463,9 +463,9 @@ final class IntervalWriterTest {
                 /* wantsAnswer= */ true,
                 /* isOnLane= */ true,
                 /* isThrottled= */ false,
-                cause -> {});
+                _ -> {});
         server.run(() -> IntStream.range(0, 8)
-                .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
+                .forEach(_ -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
         assertThat(server.writer.promptRequests()).isZero();
         assertThat(server.values(0)).hasSize(8);
@@ -604,7 +604,7 @@ final class IntervalWriterTest {
     @Test
     void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
         var failed =
-                server.writer.produce(new Sender("a", Optional.empty(), true, false, false, cause -> {}), 0, () -> {
+                server.writer.produce(new Sender("a", Optional.empty(), true, false, false, _ -> {}), 0, () -> {
                     throw new IllegalStateException("the topic cannot be read");
                 });
 

@@ -165,7 +165,7 @@ final class PipelinedProducerTest {
     void laterBatchCannotOvertakeABatchThatIsStillUploading() {
         CountDownLatch othersFailed = new CountDownLatch(1);
         AtomicInteger puts = new AtomicInteger();
-        FaultInjector faults = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector faults = new FaultInjector().beforeEach((call, _) -> {
             int put = call.kind() == CallType.PUT_OBJECT ? puts.incrementAndGet() : 0;
             if (put == 1) {
                 ConditionWaiter.open(othersFailed);
@@ -230,7 +230,7 @@ final class PipelinedProducerTest {
     }
 
     private TestProcess process(StoreInterceptor interceptor) {
-        return env.process(interceptor, new RuntimeEnvironment(env.clock(), new Random(1), pause -> {}, pool));
+        return env.process(interceptor, new RuntimeEnvironment(env.clock(), new Random(1), _ -> {}, pool));
     }
 
     private static ProduceRequest request(Bytes batch) {

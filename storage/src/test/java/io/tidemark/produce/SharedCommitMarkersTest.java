@@ -112,7 +112,7 @@ final class SharedCommitMarkersTest {
     void manyMarkersAreSplitAndNeverOverfillTheTail() throws InterruptedException {
         List<Open> open = begin(140);
         server.calls.fail(call -> call.kind() == CallType.PUT && call.key().contains("B#") && !isTailFull());
-        server.calls.afterEach(call -> assertThat(server.env.head(0).tail()).hasSizeLessThanOrEqualTo(128));
+        server.calls.afterEach(_ -> assertThat(server.env.head(0).tail()).hasSizeLessThanOrEqualTo(128));
 
         commitAll(open);
 

@@ -48,7 +48,7 @@ final class SimulatedServer {
         // Tests begin at a tick, so that their first interval is a whole one.
         env.passes(Duration.ofMillis(Math.floorMod(-TopicEnvironment.START_MS, Math.max(1, interval.toMillis()))));
         this.time = new VirtualTime(env.clock()::advance);
-        this.calls = new FaultInjector().beforeEach((call, number) -> {
+        this.calls = new FaultInjector().beforeEach((call, _) -> {
             if (call.kind() == CallType.PUT_OBJECT) {
                 time.sleep(UPLOAD);
             }

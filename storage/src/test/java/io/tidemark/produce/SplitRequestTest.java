@@ -220,7 +220,7 @@ final class SplitRequestTest {
 
     private List<RecordWithPartition> records(int partition, int count) {
         return new ArrayList<>(IntStream.range(0, count)
-                .mapToObj(i -> record(partition, env.clock().millis(), 250))
+                .mapToObj(_ -> record(partition, env.clock().millis(), 250))
                 .toList());
     }
 

@@ -46,7 +46,7 @@ record TestWrite(String key, int valueBytes, Optional<Integer> partition, Option
     }
 
     String appendIf(TestProcess process, WriteCondition condition) {
-        return appendIf(process, condition, bytes -> {});
+        return appendIf(process, condition, _ -> {});
     }
 
     /** Returns the outcome as text, such as "stored 3", "repeated 3" or "CHANGED 2". */

@@ -65,7 +65,7 @@ final class TimeEntriesOfBatchTest {
         BatchProduceService service = new BatchProduceService(
                 log.objects(),
                 new TopicAndPartitionFinder(new TopicCache(log.items(), log.clock())),
-                new TailWriter(heads, log.environment(), false, name -> Optional.empty(), Optional.empty(), memoryIndex),
+                new TailWriter(heads, log.environment(), false, _ -> Optional.empty(), Optional.empty(), memoryIndex),
                 TransactionWritingProcess.ALLOW_ALL,
                 BatchProduceService.NO_REGISTRY,
                 log.environment());

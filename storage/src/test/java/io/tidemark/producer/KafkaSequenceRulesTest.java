@@ -143,9 +143,9 @@ final class KafkaSequenceRulesTest {
                     new LogOffsetMetadata(high),
                     high + next.count() - 1,
                     false);
-        } catch (OutOfOrderSequenceException e) {
+        } catch (OutOfOrderSequenceException _) {
             return KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER.name();
-        } catch (InvalidProducerEpochException e) {
+        } catch (InvalidProducerEpochException _) {
             return KafkaError.INVALID_PRODUCER_EPOCH.name();
         }
         kafka.update(append);

@@ -149,7 +149,7 @@ final class BatchServiceTest {
         long before = writes();
 
         BatchDelivery delivery =
-                exchange(Optional.of(new BatchDemand(10, 1_000, true, size -> ByteBuffer.allocate(0))));
+                exchange(Optional.of(new BatchDemand(10, 1_000, true, _ -> ByteBuffer.allocate(0))));
 
         assertThat(delivery.ranges()).isEmpty();
         assertThat(writes()).isEqualTo(before);

@@ -346,7 +346,7 @@ final class QueueAdminTest {
         aging.acknowledge(QueueTestLog.say(Acknowledgement.Type.ACCEPT, got, 0L, 2L));
 
         QueueAges ages = aging.admin.ages(aging.status());
-        aging.faults.fail(call -> true);
+        aging.faults.fail(_ -> true);
 
         assertThat(ages.partitions()).containsExactly(Optional.of(Duration.ofSeconds(20)), Optional.of(Duration.ZERO));
         assertThat(ages.highest()).contains(Duration.ofSeconds(20));

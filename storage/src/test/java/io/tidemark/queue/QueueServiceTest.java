@@ -281,7 +281,7 @@ final class QueueServiceTest {
     void listenerLearnsOfEachStoredEventOnceAlsoAfterAConflict() {
         log.configure("errors.deadletterqueue.topic.name", QueueTestLog.DEAD_LETTERS);
         Map<QueueEvent, Long> counts = new EnumMap<>(QueueEvent.class);
-        log.queues.onEvents((queue, event, offsets) -> counts.merge(event, offsets, Long::sum));
+        log.queues.onEvents((_, event, offsets) -> counts.merge(event, offsets, Long::sum));
         log.append(0, 12);
         log.env.deleteBefore(TopicEnvironment.partition(0), 2);
         Received got = log.receive(10);
@@ -369,7 +369,7 @@ final class QueueServiceTest {
         Clock wrong = Clock.offset(log.env.clock(), Duration.ofSeconds(skewSeconds));
         QueueService other = log.env
                 .process(
-                        StoreInterceptor.NONE, new RuntimeEnvironment(wrong, new Random(1), pause -> {}, Runnable::run))
+                        StoreInterceptor.NONE, new RuntimeEnvironment(wrong, new Random(1), _ -> {}, Runnable::run))
                 .queues();
 
         log.env.passes(Duration.ofSeconds(30));

@@ -101,7 +101,7 @@ class CalendarBucketsTest {
         TimeBuckets buckets = unit.isDateBased()
                 ? new CalendarBuckets(unit, ZoneId.of(zone))
                 : new ClockBuckets(unit.getDuration().toMillis(), ZoneId.of(zone));
-        return log.reader.ranges().histogram(query, buckets, token, RequestDeadline.NONE, bytes -> {});
+        return log.reader.ranges().histogram(query, buckets, token, RequestDeadline.NONE, _ -> {});
     }
 
     private static long millis(String time) {

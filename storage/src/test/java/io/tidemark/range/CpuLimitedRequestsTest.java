@@ -47,7 +47,7 @@ final class CpuLimitedRequestsTest {
 
         do {
             measured.set(0);
-            RangePage page = read(log, token, longRequests, record -> {
+            RangePage page = read(log, token, longRequests, _ -> {
                 CpuBudget.charge(Duration.ofSeconds(1));
                 return 100;
             });
@@ -65,7 +65,7 @@ final class CpuLimitedRequestsTest {
         RangeTestTopic log = new RangeTestTopic(200);
         IntStream.range(0, 200).forEach(i -> log.append(i, 1, 1_000 - i));
 
-        RangePage page = read(log, Optional.empty(), 1, record -> 4 << 20);
+        RangePage page = read(log, Optional.empty(), 1, _ -> 4 << 20);
 
         assertThat(RangeTestTopic.times(page)).containsExactly(801L);
         assertThat(measured).hasValue(2);

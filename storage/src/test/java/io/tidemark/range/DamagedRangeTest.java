@@ -107,9 +107,9 @@ class DamagedRangeTest {
     @Test
     void laterPageOfAReadByKeyMeetsTheDamageToo() {
         KeyedLog keyed = new KeyedLog(2);
-        keyed.append(0, 3, 1, offset -> "k");
+        keyed.append(0, 3, 1, _ -> "k");
         keyed.maintain();
-        keyed.append(0, 1, 1, offset -> "k");
+        keyed.append(0, 1, 1, _ -> "k");
         keyed.damageBatch(new TopicPartition(keyed.topic.name(), 0), 0);
         keyed.run(StoreInterceptor.NONE, MaintenanceStepName.SEAL);
         for (long time : new long[] {45, 1, 2}) {

@@ -121,7 +121,7 @@ final class KeyIndexCostTest {
         KeyedLog log = filled(2_500, 100);
 
         assertThat(log.newest("key 2550", 1).cost().gets()).isZero();
-        log.append(0, 1, 1, offset -> "last");
+        log.append(0, 1, 1, _ -> "last");
         assertCosts(log.newest("last", 1), 1, 0, 14);
     }
 

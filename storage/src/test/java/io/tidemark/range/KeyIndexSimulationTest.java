@@ -96,7 +96,7 @@ final class KeyIndexSimulationTest {
             answers.add(List.of(
                     records,
                     TestEnvironment.value(
-                            reader.histogram(query, 10, Optional.empty(), RequestDeadline.NONE, bytes -> {}))));
+                            reader.histogram(query, 10, Optional.empty(), RequestDeadline.NONE, _ -> {}))));
         }
         assertThat(answers.get(0)).as("%s %s %s", key, selection, order).isEqualTo(answers.get(1));
     }

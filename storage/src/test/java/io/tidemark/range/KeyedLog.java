@@ -151,7 +151,7 @@ final class KeyedLog extends TestEnvironment {
                     new PageLimits(
                             Math.min(pageRecords, limit - records.size()),
                             4 << 20,
-                            record -> 150,
+                            _ -> 150,
                             RequestDeadline.NONE)));
             records.addAll(page.records());
             token = page.nextToken();

@@ -144,7 +144,7 @@ final class OverlappingSearchTest {
     void splitOfASearchForOneRecordSoonReachesItsFullSpeed() {
         TimedLog log = SampleLog.MERGED.log();
         RemoteProcess process = new RemoteProcess(log);
-        RangeQuery query = slowSearch(log, process, Order.TIME, offset -> false);
+        RangeQuery query = slowSearch(log, process, Order.TIME, _ -> false);
 
         assertCost(process.cost(() -> read(process.tidemark, query, split(log, query, 64_000), 1)), 180, 25);
     }
@@ -241,7 +241,7 @@ final class OverlappingSearchTest {
         TestProcess reader = new TestProcess(
                 new InterceptedObjectStore(log.bucket(), counting),
                 log.items(),
-                new RuntimeEnvironment(log.clock(), new Random(1), pause -> {}, queued::add));
+                new RuntimeEnvironment(log.clock(), new Random(1), _ -> {}, queued::add));
         RangeQuery query = search(log, Order.TIME, offset -> offset >= 10_000);
 
         read(reader, query, split(log, query, 64_000), 100);

@@ -158,7 +158,7 @@ public final class RandomLog extends TestEnvironment {
         PartitionBatch batch = new PartitionBatch(
                 new TopicPartition(topic.name(), partition),
                 BatchWriter.write(records, codec, sequence, isTransactional));
-        value(tidemark.produce(new ProduceRequest(sequence.map(any -> TRANSACTIONAL_ID), List.of(batch)))
+        value(tidemark.produce(new ProduceRequest(sequence.map(_ -> TRANSACTIONAL_ID), List.of(batch)))
                 .get(0));
     }
 

@@ -67,7 +67,7 @@ final class RangeWaitsTest {
 
         CountedRead read = new CountedRead(log, query(log, TimeRange.ALL, order), ALL);
 
-        assertHas(read.records, log, order, offset -> true, ALL);
+        assertHas(read.records, log, order, _ -> true, ALL);
         assertThat(read.cost.roundTrips()).isLessThanOrEqualTo(roundTrips);
         assertThat(read.cost.bytes()).isLessThan(1_300_000L * megabytes);
     }
@@ -171,7 +171,7 @@ final class RangeWaitsTest {
 
         CountedRead read = new CountedRead(log, query(log, TimeRange.ALL, order), limit);
 
-        assertHas(read.records, log, order, offset -> true, limit);
+        assertHas(read.records, log, order, _ -> true, limit);
         assertThat(read.cost.roundTrips()).isLessThanOrEqualTo(roundTrips);
         assertThat(read.cost.units()).isLessThanOrEqualTo(units);
         assertThat(read.cost.bytes()).isLessThanOrEqualTo(1_000 * kilobytes);
@@ -205,7 +205,7 @@ final class RangeWaitsTest {
     void searchBackwardsThroughTinyBatchesSeldomAsksTheIndex() {
         TimedLog log = new TimedLog(64).append(200, 1, 100);
 
-        assertThat(new CountedRead(log, search(log, Order.NEWEST, offset -> false), 1).cost.units())
+        assertThat(new CountedRead(log, search(log, Order.NEWEST, _ -> false), 1).cost.units())
                 .isLessThan(700);
     }
 

@@ -49,7 +49,7 @@ enum SampleLog {
     }
 
     TimedLog log() {
-        return BUILT.computeIfAbsent(this, any -> builder.get());
+        return BUILT.computeIfAbsent(this, _ -> builder.get());
     }
 
     static void forgetAll() {

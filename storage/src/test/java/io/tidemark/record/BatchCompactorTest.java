@@ -29,7 +29,7 @@ final class BatchCompactorTest {
     @Test
     void compactionDoesNotChangeABatchIfAllItsRecordsAreKept() {
         StoredBatch batch = batch(CompressionCodec.UNCOMPRESSED, 5, 7);
-        assertThat(BatchCompactor.compact(batch, (offset, key, hasValue) -> CompactionDecision.KEEP, HORIZON))
+        assertThat(BatchCompactor.compact(batch, (_, _, _) -> CompactionDecision.KEEP, HORIZON))
                 .hasValueSatisfying(kept -> assertThat(kept).isSameAs(batch));
     }
 
@@ -62,14 +62,14 @@ final class BatchCompactorTest {
         StoredBatch batch = batch(CompressionCodec.UNCOMPRESSED, 100, 50);
 
         StoredBatch stamped = BatchCompactor.compact(
-                        batch, (offset, key, hasValue) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON)
+                        batch, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON)
                 .orElseThrow();
 
         assertThat(stamped.deleteHorizonMs()).contains(HORIZON);
         assertThat(stamped.verified().records()).isEqualTo(batch.records());
         assertThat(stamped.maxTimestampMs()).isEqualTo(100);
         assertThat(BatchCompactor.compact(
-                        stamped, (offset, key, hasValue) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON + 1))
+                        stamped, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON + 1))
                 .hasValueSatisfying(kept -> assertThat(kept).isSameAs(stamped));
         assertThat(BatchCompactor.compact(stamped, keeping(BASE + 1), HORIZON + 1)
                         .orElseThrow()
@@ -89,7 +89,7 @@ final class BatchCompactorTest {
                 BatchCompactor.compact(batch, keeping(BASE, BASE + 2), HORIZON).orElseThrow();
         StoredBatch stamped = BatchCompactor.compact(
                         batch,
-                        (offset, key, hasValue) ->
+                        (offset, _, _) ->
                                 offset == BASE ? CompactionDecision.DROP : CompactionDecision.KEEP_UNTIL_HORIZON,
                         HORIZON)
                 .orElseThrow();
@@ -115,7 +115,7 @@ final class BatchCompactorTest {
             boolean tombstones = random.nextBoolean();
 
             Optional<StoredBatch> ours = BatchCompactor.compact(
-                    batch, (offset, key, hasValue) -> retention(kept.contains(offset), hasValue), HORIZON);
+                    batch, (offset, _, hasValue) -> retention(kept.contains(offset), hasValue), HORIZON);
 
             MemoryRecords compactedByKafka = compactedByKafka(batch, kept, tombstones);
             assertThat(ours.isPresent()).isEqualTo(compactedByKafka.sizeInBytes() > 0);
@@ -159,7 +159,7 @@ final class BatchCompactorTest {
 
     private static CompactionRecordFilter keeping(Long... offsets) {
         Set<Long> kept = Set.of(offsets);
-        return (offset, key, hasValue) -> kept.contains(offset) ? CompactionDecision.KEEP : CompactionDecision.DROP;
+        return (offset, _, _) -> kept.contains(offset) ? CompactionDecision.KEEP : CompactionDecision.DROP;
     }
 
     /**

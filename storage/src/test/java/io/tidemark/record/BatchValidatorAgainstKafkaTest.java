@@ -199,7 +199,7 @@ class BatchValidatorAgainstKafkaTest {
                     reasons.add(Difference.NEGATIVE_TIMESTAMP_IN_ANOTHER_CODEC);
                 }
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             reasons.add(Difference.RECORD_LENGTH_THAT_KAFKA_DOES_NOT_CHECK);
         }
         return reasons;

@@ -31,7 +31,7 @@ final class ExpandingBatchTest {
         StoredBatch batch = StoredBatch.at(0, withHeaders(RecordReader.MAX_HEADERS + 1));
         List<Boolean> tooLarge = new ArrayList<>();
 
-        long allocated = allocatedBy(() -> batch.visit(LARGE_BYTES, (record, isTooLarge) -> tooLarge.add(isTooLarge)));
+        long allocated = allocatedBy(() -> batch.visit(LARGE_BYTES, (_, isTooLarge) -> tooLarge.add(isTooLarge)));
 
         assertThat(tooLarge).containsExactly(true);
         assertThat(allocated).isLessThan(LITTLE_BYTES);
@@ -42,7 +42,7 @@ final class ExpandingBatchTest {
     void recordWithTheMostHeadersIsReadWithCountedMemory() {
         List<Long> counted = new ArrayList<>();
 
-        StoredBatch.at(0, withHeaders(RecordReader.MAX_HEADERS)).visit(LARGE_BYTES, (record, isTooLarge) -> {
+        StoredBatch.at(0, withHeaders(RecordReader.MAX_HEADERS)).visit(LARGE_BYTES, (record, _) -> {
             assertThat(record.headers()).hasSize(RecordReader.MAX_HEADERS);
             return counted.add(WorkMemory.PROCESS.budget().usedBytes());
         });
@@ -60,7 +60,7 @@ final class ExpandingBatchTest {
         StoredBatch.at(0, batch)
                 .visit(
                         1,
-                        (record, isTooLarge) ->
+                        (_, _) ->
                                 counted.add(WorkMemory.PROCESS.budget().usedBytes()));
 
         assertThat(counted).singleElement().matches(bytes -> bytes >= LARGE_BYTES);

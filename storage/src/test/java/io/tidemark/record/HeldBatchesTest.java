@@ -42,7 +42,7 @@ final class HeldBatchesTest {
     void splitsWithLittleMemoryGiveEachRecordUnchanged(CompressionCodec codec) {
         StoredBatch compacted = BatchCompactor.compact(
                         batch(2_010, 3_000, codec),
-                        (offset, key, hasValue) ->
+                        (offset, _, _) ->
                                 offset % 3 == 0 ? CompactionDecision.KEEP_UNTIL_HORIZON : CompactionDecision.DROP,
                         99_000)
                 .orElseThrow();

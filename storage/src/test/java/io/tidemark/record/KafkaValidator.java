@@ -61,7 +61,7 @@ final class KafkaValidator {
                     e.recordErrors().stream().map(error -> error.batchIndex).toList());
         } catch (ApiException e) {
             return ValidationResult.rejected(Errors.forException(e), List.of());
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             return ValidationResult.rejected(Errors.UNKNOWN_SERVER_ERROR, List.of());
         }
     }

@@ -45,7 +45,7 @@ class RecordReaderTest {
                 }
                 assertThat(outcome(changed, batch -> {
                             List<StoredRecord> records = new ArrayList<>();
-                            batch.visit(Integer.MAX_VALUE, (record, isTooLarge) -> records.add(record));
+                            batch.visit(Integer.MAX_VALUE, (record, _) -> records.add(record));
                             return records;
                         }))
                         .isEqualTo(outcome(changed, StoredBatch::records));

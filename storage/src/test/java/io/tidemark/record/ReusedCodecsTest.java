@@ -44,7 +44,7 @@ class ReusedCodecsTest {
     @EnumSource(names = {"ZSTD", "LZ4", "GZIP", "SNAPPY"})
     void visitOfASmallBatchAllocatesLittle(CompressionCodec codec) {
         StoredBatch batch = StoredBatch.at(0, batch(codec, lines(0, 4)));
-        Runnable visits = () -> IntStream.range(0, 500).forEach(any -> batch.visit(1 << 20, (record, large) -> true));
+        Runnable visits = () -> IntStream.range(0, 500).forEach(_ -> batch.visit(1 << 20, (_, _) -> true));
         visits.run();
 
         assertThat(ExpandingBatches.allocatedBy(visits) / 500).isLessThan(20_000);
@@ -74,7 +74,7 @@ class ReusedCodecsTest {
             for (Bytes damaged : List.of(flipped, Bytes.copyOf(cut.putInt(8, position - 12)))) {
                 SerializedBatch parsed = SerializedBatch.parseFirst(damaged.sharedWritableBuffer());
                 // Each set of codecs first holds the bytes of another batch.
-                IntStream.range(0, ReusedCodecs.idleCount()).forEach(any -> values(other));
+                IntStream.range(0, ReusedCodecs.idleCount()).forEach(_ -> values(other));
 
                 String reused = outcome(() -> RecordReader.openStored(parsed, 0, 1 << 20));
 
@@ -82,7 +82,7 @@ class ReusedCodecsTest {
                         .isEqualTo(outcome(() -> RecordReader.open(parsed, 0, 1 << 20, BufferSupplier.NO_CACHING)));
                 refused += reused.equals("INVALID_RECORD") ? 1 : 0;
                 IntStream.range(0, ReusedCodecs.idleCount())
-                        .forEach(any -> assertThat(values(sound)).isEqualTo(lines(0, 4)));
+                        .forEach(_ -> assertThat(values(sound)).isEqualTo(lines(0, 4)));
             }
         }
         assertThat(refused).isGreaterThan(50);

@@ -88,7 +88,7 @@ final class AgeTest {
             "window",
             Map.of("retention.ms", "-1")));
     private static final QueueName QUEUE = new QueueName(new TopicName("payments"), new GroupId("workers"));
-    private static final PageLimits PAGE = new PageLimits(20, 1 << 20, record -> 3_000, RequestDeadline.NONE);
+    private static final PageLimits PAGE = new PageLimits(20, 1 << 20, _ -> 3_000, RequestDeadline.NONE);
 
     private final Random random = new Random(SeededTestRunner.firstSeed(1));
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -251,7 +251,7 @@ final class AgeTest {
         starts.forEach(start -> log.subscriptions()
                 .deliver(
                         start,
-                        (function, records) -> {
+                        (_, records) -> {
                             delivered += records.size();
                             return new Response.Handled();
                         },

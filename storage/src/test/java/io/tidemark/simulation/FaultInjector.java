@@ -93,7 +93,7 @@ public final class FaultInjector implements StoreInterceptor {
      * run.
      */
     public FaultInjector beforeCall(int number, Runnable action) {
-        return beforeEach((call, current) -> {
+        return beforeEach((_, current) -> {
             if (current == number) {
                 triggered.set(true);
                 action.run();
@@ -107,7 +107,7 @@ public final class FaultInjector implements StoreInterceptor {
      */
     public FaultInjector beforeFirst(Predicate<StoreCall> selected, Runnable action) {
         AtomicBoolean done = new AtomicBoolean();
-        return beforeEach((call, number) -> {
+        return beforeEach((call, _) -> {
             if (selected.test(call) && done.compareAndSet(false, true)) {
                 triggered.set(true);
                 action.run();
@@ -126,7 +126,7 @@ public final class FaultInjector implements StoreInterceptor {
 
     /** Makes every store call that matches {@code selected} fail. These calls have no effect. */
     public FaultInjector fail(Predicate<StoreCall> selected) {
-        return add((call, number) -> selected.test(call) ? Optional.of(new Fault(Loss.NO_EFFECT)) : Optional.empty());
+        return add((call, _) -> selected.test(call) ? Optional.of(new Fault(Loss.NO_EFFECT)) : Optional.empty());
     }
 
     /**
@@ -135,7 +135,7 @@ public final class FaultInjector implements StoreInterceptor {
      * @param loss whether the failed call still takes effect, and when
      */
     public FaultInjector lose(int number, Loss loss) {
-        return lose(call -> true, number, loss);
+        return lose(_ -> true, number, loss);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class FaultInjector implements StoreInterceptor {
      */
     public FaultInjector lose(Predicate<StoreCall> selected, int number, Loss loss) {
         AtomicInteger count = new AtomicInteger();
-        return add((call, ignored) -> {
+        return add((call, _) -> {
             boolean isLost = selected.test(call) && count.incrementAndGet() == number;
             return isLost ? Optional.of(new Fault(loss)) : Optional.empty();
         });
@@ -157,7 +157,7 @@ public final class FaultInjector implements StoreInterceptor {
      * take effect, immediately or later.
      */
     public FaultInjector loseAtRandom(RandomGenerator random, int oneIn) {
-        return add((call, number) -> switch (random.nextInt(3 * oneIn)) {
+        return add((_, _) -> switch (random.nextInt(3 * oneIn)) {
             case 0 -> Optional.of(new Fault(Loss.NO_EFFECT));
             case 1 -> Optional.of(new Fault(Loss.LOST_REPLY));
             case 2 -> Optional.of(new Fault(Loss.LATE, 1 + random.nextInt(MAX_RANDOM_DELAY_CALLS)));
@@ -185,7 +185,7 @@ public final class FaultInjector implements StoreInterceptor {
 
     /** Simulates a crash of the process after the store call with this number. All later calls fail. */
     public FaultInjector stopAfter(int number) {
-        return add((call, current) ->
+        return add((_, current) ->
                 current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
@@ -216,7 +216,7 @@ public final class FaultInjector implements StoreInterceptor {
 
     /** Calls {@code choice} for each store call, to decide whether and how the call fails. */
     public FaultInjector loseIf(Function<StoreCall, Optional<Loss>> choice) {
-        return add((call, number) -> choice.apply(call).map(Fault::new));
+        return add((call, _) -> choice.apply(call).map(Fault::new));
     }
 
     /**

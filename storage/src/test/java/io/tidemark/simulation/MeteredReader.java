@@ -25,7 +25,7 @@ public class MeteredReader {
         this.tidemark = new TestProcess(
                 new MeteredObjectStore(new InterceptedObjectStore(log.bucket(), roundTrips), meter),
                 new MeteredItemStore(log.items(roundTrips), meter),
-                new RuntimeEnvironment(log.clock(), new Random(1), pause -> {}, task -> new Thread(task).start()));
+                new RuntimeEnvironment(log.clock(), new Random(1), _ -> {}, task -> new Thread(task).start()));
     }
 
     /** Puts the topic into the cache, but no object. */

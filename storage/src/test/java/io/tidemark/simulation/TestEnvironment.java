@@ -95,7 +95,7 @@ public class TestEnvironment {
         this.layout2 = new Layout2ItemStore(new KeyRecorder(items, partitionKeys));
         this.items = new SharedClockItemStore(layout2, clock);
         this.objects = objects;
-        this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
+        this.environment = new RuntimeEnvironment(clock, random, _ -> {}, executor);
     }
 
     /**

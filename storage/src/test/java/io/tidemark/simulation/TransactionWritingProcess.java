@@ -33,7 +33,7 @@ import java.util.Optional;
  */
 public final class TransactionWritingProcess {
     public static final TransactionPartitionAdder ALLOW_ALL =
-            (transactionalId, producer, partitions, adds) -> ResultOrError.of(numbered(producer));
+            (_, producer, _, _) -> ResultOrError.of(numbered(producer));
     private static final int FETCH_BYTES = 1 << 20;
 
     private final TopicEnvironment env;

@@ -40,7 +40,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler 
     private final Consumer<Duration> whenTimePasses;
 
     public VirtualTime() {
-        this(passed -> {});
+        this(_ -> {});
     }
 
     /** @param whenTimePasses gets each jump of the time in whole milliseconds, for example to move a clock */
@@ -53,7 +53,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler 
     /** Runs each task on its own thread in simulated time, until all have finished. Throws if a task has failed. */
     public void run(List<Runnable> actors) throws InterruptedException {
         actors.forEach(this::execute);
-        giveTurnsWhile(next -> true);
+        giveTurnsWhile(_ -> true);
     }
 
     /** Lets the time pass, and runs the actors whose wait ends in it. Throws if one has failed. Not for actors. */
@@ -127,7 +127,7 @@ public final class VirtualTime implements RuntimeEnvironment.Sleeper, Scheduler 
             return;
         }
         Semaphore over = new Semaphore(0);
-        CompletableFuture<?> _ = future.whenComplete((result, failure) -> resumeAfter(Duration.ZERO, over::release));
+        CompletableFuture<?> _ = future.whenComplete((_, _) -> resumeAfter(Duration.ZERO, over::release));
         turnEnded.release();
         over.acquireUninterruptibly();
     }

@@ -172,7 +172,7 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     @Override
     public void await(CompletableFuture<?> future) {
         FutureTask<Boolean> done = new FutureTask<>(() -> true);
-        CompletableFuture<?> _ = future.whenComplete((result, failure) -> done.run());
+        CompletableFuture<?> _ = future.whenComplete((_, _) -> done.run());
         join(done);
     }
 

@@ -57,7 +57,7 @@ public final class ConditionWaiter {
      * @param what describes the condition in the error message
      */
     public static void holds(String what, BooleanSupplier condition) {
-        boolean _ = until(condition::getAsBoolean, value -> value, last -> "timeout, not yet true: " + what);
+        boolean _ = until(condition::getAsBoolean, value -> value, _ -> "timeout, not yet true: " + what);
     }
 
     /** Waits until the latch has counted down to zero. */

@@ -44,7 +44,7 @@ final class ForwardingStoresTest {
 
     private static <T> void assertForwardsEachMethod(Class<T> type, UnaryOperator<T> wrap) {
         T wrapper = wrap.apply(
-                type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, called, any) -> {
+                type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, called, _) -> {
                     throw new IllegalStateException("has reached " + called);
                 })));
         List<Method> methods = Stream.of(type.getMethods())

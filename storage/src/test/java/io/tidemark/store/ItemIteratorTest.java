@@ -45,7 +45,7 @@ class ItemIteratorTest {
     void loopThatEndsEarlyNeitherQueriesNorDecodesTheRest() {
         put("a", "b", "c", "d", "e");
         List<String> decoded = new ArrayList<>();
-        Iterable<String> sorts = ItemIterator.each(items, ItemRangeQuery.ascending("p", "a", "e", 2), (key, item) -> {
+        Iterable<String> sorts = ItemIterator.each(items, ItemRangeQuery.ascending("p", "a", "e", 2), (key, _) -> {
             decoded.add(key.sortKey());
             return key.sortKey();
         });

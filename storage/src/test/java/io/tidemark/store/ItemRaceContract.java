@@ -60,7 +60,7 @@ interface ItemRaceContract extends ItemStoreTestMethods {
         given(key("i"), item(Map.of("v", ItemValue.of(1))));
         List<Boolean> won = ConcurrentRunner.run(
                 THREADS,
-                thread -> items().delete(key("i"), List.of(equal(AttributePath.of("v"), ItemValue.of(1))))
+                _ -> items().delete(key("i"), List.of(equal(AttributePath.of("v"), ItemValue.of(1))))
                         instanceof ConditionalWriteResult.Applied);
         assertThat(won).containsOnlyOnce(true);
         assertThat(items().get(key("i"))).isEmpty();

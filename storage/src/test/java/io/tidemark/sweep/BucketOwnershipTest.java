@@ -230,7 +230,7 @@ final class BucketOwnershipTest {
                         OrphanSweepCursor.begin(env.now()).encode(),
                         List.of());
             }
-            default -> IntStream.range(0, evidence.equals("page") ? 16 : 1).forEach(i -> env.append(topic, 0, LARGE));
+            default -> IntStream.range(0, evidence.equals("page") ? 16 : 1).forEach(_ -> env.append(topic, 0, LARGE));
         }
         if (evidence.equals("segment")) {
             env.mergeAll();
@@ -247,7 +247,7 @@ final class BucketOwnershipTest {
     void tableWhoseObjectsAreElsewhereTakesNoUnmarkedBucket(String reference, String folder) {
         SweepEnvironment elsewhere = new SweepEnvironment(2);
         Topic own = elsewhere.create("orders", 1);
-        IntStream.range(0, reference.equals("page") ? 16 : 1).forEach(i -> elsewhere.append(own, 0, LARGE));
+        IntStream.range(0, reference.equals("page") ? 16 : 1).forEach(_ -> elsewhere.append(own, 0, LARGE));
         if (reference.equals("segment")) {
             elsewhere.mergeAll();
         }
@@ -288,7 +288,7 @@ final class BucketOwnershipTest {
 
         for (ItemStore table : List.of(empty("typo"), ofOtherBucket)) {
             table.put(StoreLayout.key(), StoreLayout.encode(4), List.of());
-            new Migration(table, env.environment()).run(Migration.Mode.UNPACED, progress -> {});
+            new Migration(table, env.environment()).run(Migration.Mode.UNPACED, _ -> {});
             assertThat(SweepItem.read(table)).isPresent();
             assertRefused(open(table), "an unknown table");
         }

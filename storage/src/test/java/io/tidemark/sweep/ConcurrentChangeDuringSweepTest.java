@@ -37,7 +37,7 @@ final class ConcurrentChangeDuringSweepTest {
                 env.append(topic, 0, 500 + i);
             }
         }),
-        SEAL_AND_MERGE((env, topic) -> env.mergeAll()),
+        SEAL_AND_MERGE((env, _) -> env.mergeAll()),
         APPEND_AND_MERGE((env, topic) -> {
             env.append(topic, 0, 3_000);
             env.mergeAll();
@@ -45,11 +45,11 @@ final class ConcurrentChangeDuringSweepTest {
         DELETE_RECORDS((env, topic) -> env.process()
                 .deleteRecords(new DeleteRecordsRequest(
                         topic.name(), List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(20L)))))),
-        CREATE_A_TOPIC((env, topic) -> {
+        CREATE_A_TOPIC((env, _) -> {
             Topic created = env.create("created", 1);
             env.append(created, 0, 4_000);
         }),
-        ANOTHER_SWEEP((env, topic) -> env.swept());
+        ANOTHER_SWEEP((env, _) -> env.swept());
 
         private final BiConsumer<SweepEnvironment, Topic> action;
 
@@ -122,7 +122,7 @@ final class ConcurrentChangeDuringSweepTest {
         setUp(env);
         FaultInjector watched = new FaultInjector();
         int[] firstAfterDeletion = {0};
-        watched.beforeEach((call, number) -> {
+        watched.beforeEach((_, number) -> {
             if (env.audit().orphanObjects() < GARBAGE && firstAfterDeletion[0] == 0) {
                 firstAfterDeletion[0] = number;
             }

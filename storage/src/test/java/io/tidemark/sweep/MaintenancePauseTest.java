@@ -250,7 +250,7 @@ final class MaintenancePauseTest {
     @Test
     void sweepOfThreePagesStopsAfterThePageInWhichThePauseBegins() {
         run(DUE);
-        IntStream.range(1, 3 * OrphanObjectSweep.MAX_LISTED).forEach(i -> env.garbage(DAY));
+        IntStream.range(1, 3 * OrphanObjectSweep.MAX_LISTED).forEach(_ -> env.garbage(DAY));
         orphanThatIsDue();
         FaultInjector calls =
                 new FaultInjector().beforeFirst(call -> call.kind() == StoreCall.CallType.DELETE_OBJECTS, this::pause);

@@ -55,7 +55,7 @@ final class OrphanNotesTest {
         List<Integer> added = List.of(3_100, 700, 1, 1_300, 0, 0, 0);
         List<Long> deleted = new ArrayList<>();
         for (int count : added) {
-            IntStream.range(0, count).forEach(i -> env.garbage(DAY));
+            IntStream.range(0, count).forEach(_ -> env.garbage(DAY));
             FaultInjector calls = new FaultInjector();
             OrphanSweepResult swept = sweep(calls, DAY.multipliedBy(3)).orElseThrow();
             deleted.add(swept.objectsDeleted());

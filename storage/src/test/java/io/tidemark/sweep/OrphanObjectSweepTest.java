@@ -134,7 +134,7 @@ final class OrphanObjectSweepTest {
      */
     private ResultOrError<?> appendSlowly(Topic topic, Duration time) {
         FaultInjector stalling = new FaultInjector();
-        stalling.beforeEach((call, number) -> {
+        stalling.beforeEach((_, _) -> {
             boolean stored = !env.keys("data/").isEmpty();
             if (stored && env.now().equals(SweepEnvironment.START)) {
                 env.passes(time);
@@ -188,7 +188,7 @@ final class OrphanObjectSweepTest {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
         env.passes(DAY);
-        IntStream.range(0, 2_500).forEach(i -> env.garbage(HOUR.plus(MILLI)));
+        IntStream.range(0, 2_500).forEach(_ -> env.garbage(HOUR.plus(MILLI)));
         env.noteOrphans();
         int runs = 0;
         long deleted = 0;
@@ -286,9 +286,9 @@ final class OrphanObjectSweepTest {
         Topic topic = env.create("orders", 1);
         IntStream.range(0, 300).forEach(i -> env.append(topic, 0, i));
         env.passes(DAY);
-        IntStream.range(0, 400).forEach(i -> env.garbage(HOUR.plus(MILLI)));
+        IntStream.range(0, 400).forEach(_ -> env.garbage(HOUR.plus(MILLI)));
         List<String> segments = new ArrayList<>();
-        IntStream.range(0, 50).forEach(i -> segments.add(env.segmentGarbage(topic.partition(0), DAY.multipliedBy(2))));
+        IntStream.range(0, 50).forEach(_ -> segments.add(env.segmentGarbage(topic.partition(0), DAY.multipliedBy(2))));
         OrphanObjectSweep narrow = new OrphanObjectSweep(env.objects(), env.items(), env.environment(), HOUR, 100);
         assertThat(narrow.run(env.now(), false, () -> false).orElseThrow().objectsDeleted())
                 .isZero();
@@ -420,7 +420,7 @@ final class OrphanObjectSweepTest {
     @Test
     void sweepDeletesOrphansUnderEveryKeyPrefix() {
         List<String> all =
-                IntStream.range(0, 2_000).mapToObj(i -> env.garbage(DAY)).toList();
+                IntStream.range(0, 2_000).mapToObj(_ -> env.garbage(DAY)).toList();
         assertThat(all.stream().map(key -> key.substring(5, 7)).distinct()).contains("00", "ff");
         assertThat(all).isNotEmpty().allMatch(key -> ObjectId.ofKey(key).isPresent());
         env.noteOrphans();

@@ -125,7 +125,7 @@ final class TablesTest {
 
         assertThat(value(log.tableAdmin().drop(ORDERS))).isTrue();
         tables.dropped(tables.jobs().get(0).table());
-        assertThat(log.tableAdmin().list(topic -> true)).isEmpty();
+        assertThat(log.tableAdmin().list(_ -> true)).isEmpty();
         assertThat(value(log.tableAdmin().drop(ORDERS))).isFalse();
     }
 
@@ -151,11 +151,11 @@ final class TablesTest {
         env.create(rival.value(), 1, ENABLED);
         createWithTable();
 
-        assertThat(log.tableAdmin().list(topic -> true))
+        assertThat(log.tableAdmin().list(_ -> true))
                 .extracting(TableStatus::state)
                 .containsExactly(State.ACTIVE, State.BLOCKED);
         value(log.tableAdmin().drop(rival));
-        assertThat(log.tableAdmin().list(topic -> true)).containsExactly(status());
+        assertThat(log.tableAdmin().list(_ -> true)).containsExactly(status());
         assertThat(status().state()).isEqualTo(State.ACTIVE);
         assertRefused(
                 log.topics().alterConfigs(rival, List.of(set(TABLE_ENABLE, "true"))),

@@ -161,7 +161,7 @@ final class KafkaTopicConfigTest {
         try {
             LogConfig.validate(Map.of(), overrides, LogConfig.configDefCopy().defaultValues(), false);
             return true;
-        } catch (ConfigException | InvalidConfigurationException e) {
+        } catch (ConfigException | InvalidConfigurationException _) {
             return false;
         }
     }

@@ -223,7 +223,7 @@ final class OlderClientTest {
     private TestProcess stallingProcess() {
         FaultInjector faults =
                 new FaultInjector().delayWith(lateUpdates::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE);
-        faults.loseIf(call -> faults.triggered() ? Optional.of(Loss.NO_EFFECT_UNKNOWN) : Optional.empty());
+        faults.loseIf(_ -> faults.triggered() ? Optional.of(Loss.NO_EFFECT_UNKNOWN) : Optional.empty());
         return env.process(faults);
     }
 

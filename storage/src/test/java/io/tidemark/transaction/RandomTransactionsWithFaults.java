@@ -84,7 +84,7 @@ final class RandomTransactionsWithFaults {
 
     /** Returns a stub of the transaction coordinator, which accepts only each producer's current epoch. */
     private TransactionPartitionAdder partitionAdder() {
-        return (transactionalId, transaction, partitions, adds) ->
+        return (_, transaction, _, _) ->
                 transaction.epoch() == epochs[(int) transaction.producerId()]
                         ? ResultOrError.of(TransactionWritingProcess.numbered(transaction))
                         : ResultOrError.failure(KafkaError.INVALID_PRODUCER_EPOCH, "an old epoch");
@@ -126,7 +126,7 @@ final class RandomTransactionsWithFaults {
         ProducerEpoch transaction = new ProducerEpoch(producer, epochs[producer]);
         String name = transaction + "/" + sequences[producer];
         long[] times =
-                random.longs(1 + random.nextInt(3), 0, 9).map(any -> time()).toArray();
+                random.longs(1 + random.nextInt(3), 0, 9).map(_ -> time()).toArray();
         ResultOrError<BatchAppendResult> answer = send(transaction, sequences[producer], name, times);
         assertThat(TopicEnvironment.value(answer).baseOffset()).as(name).isEqualTo(high);
         if (random.nextInt(4) == 0) {

@@ -141,7 +141,7 @@ final class TransactionMarkerWriterTest {
             TransactionWritingProcess overtaken = new TransactionWritingProcess(
                     fresh,
                     faults,
-                    (transactionalId, transaction, partitions, adds) -> ended.get()
+                    (_, transaction, _, _) -> ended.get()
                             ? ResultOrError.failure(KafkaError.INVALID_PRODUCER_EPOCH, "The transaction has ended.")
                             : ResultOrError.of(numbered(transaction)));
 

@@ -42,7 +42,7 @@ public final class FuzzedBatch implements FuzzedParser {
                     instanceof ResultOrError.Success<ValidatedBatch> accepted) {
                 StoredBatch stored = StoredBatch.at(0, accepted.value().bytes()).verified();
                 isAccepted = !stored.records().isEmpty();
-                stored.readTimestamps(time -> {});
+                stored.readTimestamps(_ -> {});
             }
         }
         return isAccepted;

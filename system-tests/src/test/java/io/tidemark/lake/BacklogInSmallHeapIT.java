@@ -72,7 +72,7 @@ class BacklogInSmallHeapIT {
             ExecutorService threads = Executors.newCachedThreadPool();
             try (EmbeddedStore store = EmbeddedStore.open(Path.of(arguments[0], "log"))) {
                 RuntimeEnvironment environment =
-                        new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, threads);
+                        new RuntimeEnvironment(Clock.systemUTC(), new Random(1), _ -> {}, threads);
                 TestProcess log = new TestProcess(store.objects(), store.items(), environment);
                 long records = fill(log, backlogBytes);
 

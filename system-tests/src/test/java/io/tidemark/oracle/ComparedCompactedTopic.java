@@ -103,7 +103,7 @@ final class ComparedCompactedTopic {
         MaintenanceRunner maintenance = new MaintenanceRunner(
                 both.stores().objects(),
                 both.stores().items(),
-                new RuntimeEnvironment(clock, new Random(1), duration -> {}, Runnable::run),
+                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run),
                 MaintenanceSettings.USUAL);
         MaintenanceReport report =
                 maintenance.run(new MaintenanceRequest(Duration.ofMinutes(5), steps, Set.of(new TopicName(topic))));

@@ -101,7 +101,7 @@ final class ComparedRetentionTopic {
                 both.stores().objects(),
                 both.stores().items(),
                 new RuntimeEnvironment(
-                        Clock.offset(Clock.systemUTC(), late), new Random(1), duration -> {}, Runnable::run),
+                        Clock.offset(Clock.systemUTC(), late), new Random(1), _ -> {}, Runnable::run),
                 MaintenanceSettings.USUAL);
         MaintenanceReport report =
                 maintenance.run(new MaintenanceRequest(Duration.ofMinutes(5), steps, Set.of(new TopicName(topic))));

@@ -138,7 +138,7 @@ final class KafkaAndTidemarkLog implements ComparedLog {
     /** Removes the log start offset from error responses, because only the broker includes it there. */
     private static SortedMap<Integer, ProduceOutcome> withoutDetail(SortedMap<Integer, ProduceOutcome> answers) {
         SortedMap<Integer, ProduceOutcome> plain = new TreeMap<>(answers);
-        plain.replaceAll((partition, answer) ->
+        plain.replaceAll((_, answer) ->
                 answer.error() == Errors.NONE ? answer : ProduceOutcome.refused(answer.error(), answer.recordErrors()));
         return plain;
     }

@@ -81,7 +81,7 @@ public abstract class NetworkComparisons {
                     .withAccess(overNetwork().access()));
             String topic = owned.topicOf(RawBatch.of(100, 300), RawBatch.of(200, 400));
             AtomicInteger reads = new AtomicInteger();
-            calls.beforeEach((call, number) -> {
+            calls.beforeEach((call, _) -> {
                 if (call.isForObjects() || call.key().startsWith("P#")) {
                     reads.incrementAndGet();
                 }

@@ -39,7 +39,7 @@ final class TidemarkTransactions {
     TidemarkTransactions(KafkaAndTidemarkLog both) {
         TestStores stores = both.stores();
         Clock clock = both.clock();
-        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(2), pause -> {}, Runnable::run);
+        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(2), _ -> {}, Runnable::run);
         TailWriter tails = new TailWriter(new PartitionHeadStore(stores.items()), environment);
         this.log = both.tidemark();
         this.overNetwork = both.connection().map(KafkaTransactions::new);

@@ -112,7 +112,7 @@ class FullDiskIT {
                 }
             } catch (IOException e) {
                 throw new AssertionError("the server must answer each request", e);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
             }

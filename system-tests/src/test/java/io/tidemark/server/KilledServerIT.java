@@ -83,10 +83,10 @@ class KilledServerIT {
                         .isNull();
                 enough.countDown();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The server was killed during this request. The record was not acknowledged, so the test accepts both
             // cases: it is stored or not.
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

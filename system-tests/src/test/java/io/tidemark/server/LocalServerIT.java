@@ -164,7 +164,7 @@ class LocalServerIT {
         try (ServerSocket usual = new ServerSocket()) {
             try {
                 usual.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9092));
-            } catch (BindException e) {
+            } catch (BindException _) {
                 // Another process has taken the port, which serves as well.
             }
             try (ServerProcess server = ServerProcess.start("--port", "0", "--in-memory")) {

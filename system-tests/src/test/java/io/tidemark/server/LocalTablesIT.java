@@ -270,7 +270,7 @@ final class LocalTablesIT {
     @Nightly
     void repairPrintsTheNewNameOfEachReservedColumn() throws Exception {
         try (LocalServer server = startIn(directory);
-                UnreliableProxy maintained = new UnreliableProxy(server.url().toString(), request -> {
+                UnreliableProxy maintained = new UnreliableProxy(server.url().toString(), _ -> {
                     assertThatCode(this::maintain).doesNotThrowAnyException();
                     return UnreliableProxy.Fate.FORWARD;
                 })) {

@@ -117,7 +117,7 @@ final class QueueWorker {
                 int number = record.at("/value/data").asInt(-1);
                 assertThat(finished).as("accepted before this request").doesNotContain(number);
                 ledger.handling(number, record.path("delivery_count").asInt());
-                held.computeIfAbsent(record.path("lock").asText(), lock -> new ArrayList<>())
+                held.computeIfAbsent(record.path("lock").asText(), _ -> new ArrayList<>())
                         .add(number);
             }
             Thread.sleep(held.isEmpty() ? json.path("retry_after_ms").asLong() : WORK_MS);
@@ -135,7 +135,7 @@ final class QueueWorker {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(WORK_MS))) {
                     int number = Integer.parseInt(record.value());
                     ledger.handling(number, record.deliveryCount().orElseThrow());
-                    held.computeIfAbsent(record.partition(), partition -> new ArrayList<>())
+                    held.computeIfAbsent(record.partition(), _ -> new ArrayList<>())
                             .add(number);
                 }
                 Thread.sleep(WORK_MS);

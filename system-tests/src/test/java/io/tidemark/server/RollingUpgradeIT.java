@@ -206,7 +206,7 @@ final class RollingUpgradeIT {
 
         assertThat(delivered).containsExactlyInAnyOrderElementsOf(numbers(0, copies));
         assertThat(delivered.stream().collect(Collectors.groupingBy(number -> number % TopicCopyChecker.PARTITIONS)))
-                .allSatisfy((partition, numbers) -> assertThat(numbers).isSorted());
+                .allSatisfy((_, numbers) -> assertThat(numbers).isSorted());
     }
 
     /** Returns the whole lines that the deliverers have written. */

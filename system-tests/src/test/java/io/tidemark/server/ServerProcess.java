@@ -81,7 +81,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Unpacks the release archive into the directory, and returns the start script in it. */
     public static Path unpackArchive(Path directory) throws IOException, InterruptedException {
-        File[] archives = new File("../server/target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
+        File[] archives = new File("../server/target").listFiles((_, name) -> name.endsWith(".tar.gz"));
         assertThat(archives)
                 .as("archives in server/target: run ./mvnw package first")
                 .hasSize(1);

@@ -43,7 +43,7 @@ public final class SubscriptionDeliverer {
             SubscriptionService subscriptions = new TestProcess(
                             stores.objects(), stores.items(), ProductionRuntimeEnvironment.create())
                     .subscriptions();
-            SubscriberInvoker subscriber = (function, records) -> append(file, name, records);
+            SubscriberInvoker subscriber = (_, records) -> append(file, name, records);
             while (!Files.exists(file.resolveSibling(name))) {
                 subscriptions.wakeAll(partition -> {
                     long end = System.nanoTime() + TURN.toNanos();

@@ -107,7 +107,7 @@ public final class ApplyPlan {
                 draft.accept(new ApplyPlan(view, view, topics));
                 return draft;
             });
-        } catch (HttpErrorException e) {
+        } catch (HttpErrorException _) {
             // The real plan meets the errors in the order of the entries.
         }
     }

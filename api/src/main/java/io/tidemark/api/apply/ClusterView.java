@@ -88,7 +88,7 @@ final class ClusterView implements ClusterApi {
      * Returns the names of the topics, and then a text for those that ACLs hide. Returns empty if the list is denied.
      */
     Optional<List<String>> topicsWithQueueOf(String group) {
-        List<QueueList> pages = unlessDenied(() -> pages("/queues", QueueList.class), denial -> List.of());
+        List<QueueList> pages = unlessDenied(() -> pages("/queues", QueueList.class), _ -> List.of());
         if (pages.isEmpty()) {
             return Optional.empty();
         }

@@ -125,7 +125,7 @@ final class GroupPlanner {
     }
 
     private boolean mayLack(Entry queue, String config) {
-        return ClusterView.unlessDenied(() -> !configsOf(queue).containsKey(config), denial -> true);
+        return ClusterView.unlessDenied(() -> !configsOf(queue).containsKey(config), _ -> true);
     }
 
     private Map<String, String> configsOf(Entry queue) {

@@ -58,7 +58,7 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
     private static List<String> line(Entry entry, List<Supplier<Stream<String>>> searches) {
         String found = searches.stream()
                 .flatMap(search -> ClusterView.unlessDenied(
-                        search, denial -> Stream.of("anything that you are not allowed to see")))
+                        search, _ -> Stream.of("anything that you are not allowed to see")))
                 .distinct()
                 .collect(Collectors.joining(", "));
         return found.isEmpty() ? List.of() : List.of(entry.displayName() + ": not declared, and left unchanged: " + found);

@@ -26,7 +26,7 @@ record FunctionUrl(HttpHost host, String target, Optional<String> login) {
         URI url;
         try {
             url = new URI(new URI(text).toASCIIString());
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
         Matcher authority = AUTHORITY.matcher(Objects.toString(url.getRawAuthority(), ""));
@@ -42,7 +42,7 @@ record FunctionUrl(HttpHost host, String target, Optional<String> login) {
                 new HttpHost(url.getScheme(), authority.group(2), port),
                 url.getRawQuery() == null ? path : path + "?" + url.getRawQuery(),
                 Optional.ofNullable(authority.group(1))
-                        .map(any -> url.getAuthority()
+                        .map(_ -> url.getAuthority()
                                 .substring(0, url.getAuthority().lastIndexOf('@')))
                         .map(login -> login.contains(":") ? login : login + ":")));
     }

@@ -86,7 +86,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                 super.writeTo(connection);
                 connection.flush();
                 isSent = true;
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The server may have answered without reading all, for example with 413. So the client must go on.
             }
         }
@@ -111,7 +111,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         boolean wasCrowded = isCrowded(url.get());
         // The timeout of a socket ends neither a write nor an answer that trickles.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        var _ = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        var _ = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(_ -> request.cancel());
         boolean isAnswered = false;
         try {
             if (closed) {
@@ -262,7 +262,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                                             .build())
                                     .build())
                             .build())
-                    .setConnectionReuseStrategy((request, response, context) -> false)
+                    .setConnectionReuseStrategy((_, _, _) -> false)
                     .setRoutePlanner(new SystemDefaultRoutePlanner(null))
                     .setDefaultRequestConfig(RequestConfig.custom()
                             .setAuthenticationEnabled(false)

@@ -143,7 +143,7 @@ public final class LambdaKafkaEventCodec {
         JsonNode answer;
         try {
             answer = tree(body);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8(), /* isJson= */ false, records)
                     ? wrongForm("the response is not JSON", body, records)
                     : new Response.Handled();
@@ -240,7 +240,7 @@ public final class LambdaKafkaEventCodec {
                                     .decode(answer.path("body").asText()))
                             .utf8()
                     : "";
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return "";
         }
     }
@@ -316,7 +316,7 @@ public final class LambdaKafkaEventCodec {
         try {
             JsonNode message = tree(body).path("errorMessage");
             return Optional.ofNullable(message.textValue()).filter(text -> !text.isEmpty());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

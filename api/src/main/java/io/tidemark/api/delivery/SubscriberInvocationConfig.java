@@ -34,9 +34,9 @@ public record SubscriberInvocationConfig(
                     ? Optional.empty()
                     : Optional.of("The function must be the ARN of a Lambda function of the deployment."),
             DeliverySettings.DEFAULT_MAX_PARTITIONS,
-            (function, records) -> new Response.Unavailable("this process cannot call functions", false),
-            partition -> {},
-            queue -> {});
+            (_, _) -> new Response.Unavailable("this process cannot call functions", false),
+            _ -> {},
+            _ -> {});
 
     /** Returns the config for a process that checks new subscriptions by the rules of a deployment, and calls nothing. */
     public static SubscriberInvocationConfig checkingOnly(DeliverySettings settings) {

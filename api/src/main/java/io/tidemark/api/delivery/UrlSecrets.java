@@ -25,7 +25,7 @@ public final class UrlSecrets {
     /** The errors go into dead letters and the log, whose readers may not see all of the URL. */
     static Response.Failed hideIn(String function, Response.Failed failed) {
         Map<Integer, String> reasons = new HashMap<>(failed.reasons());
-        reasons.replaceAll((index, reason) -> hideInError(function, reason));
+        reasons.replaceAll((_, reason) -> hideInError(function, reason));
         return new Response.Failed(
                 failed.firstFailed(),
                 hideInError(function, failed.error()),

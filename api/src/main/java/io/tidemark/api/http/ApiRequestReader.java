@@ -104,7 +104,7 @@ final class ApiRequestReader {
     private static Bytes unzip(Bytes zipped, int maxBytes) {
         try (var members = new GzipMembers(new ByteArrayInputStream(zipped.toByteArray()))) {
             return atMost(Bytes.wrap(members.readNBytes(maxBytes + 1)), maxBytes);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw HttpErrorException.badRequest("The content encoding is gzip, but the body is not valid gzip.");
         }
     }

@@ -71,7 +71,7 @@ public record GatewayEvent(
         }
         try {
             return Bytes.wrap(isBase64Encoded ? Base64.getDecoder().decode(carried) : carried);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw HttpErrorException.badRequest("The event says that its body is base64, but it is not valid base64.");
         }
     }

@@ -15,7 +15,7 @@ public final class NumberParser {
         }
         try {
             return Optional.of(Long.parseLong(text)).filter(number -> min <= number && number <= max);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

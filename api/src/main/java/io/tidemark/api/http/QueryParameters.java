@@ -70,7 +70,7 @@ public final class QueryParameters {
                 String value = decode(nameAndValue[1]);
                 parsed.values.putIfAbsent(nameAndValue[0], value);
                 parsed.repeated
-                        .computeIfAbsent(nameAndValue[0], name -> new ArrayList<>())
+                        .computeIfAbsent(nameAndValue[0], _ -> new ArrayList<>())
                         .add(value);
             }
         }

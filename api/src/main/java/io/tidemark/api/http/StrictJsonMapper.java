@@ -161,7 +161,7 @@ public final class StrictJsonMapper {
                 }
             } while (!parser.getParsingContext().inRoot());
             return parser.nextToken() == null;
-        } catch (IOException | NumberFormatException | ArithmeticException e) {
+        } catch (IOException | NumberFormatException | ArithmeticException _) {
             return false;
         }
     }
@@ -218,7 +218,7 @@ public final class StrictJsonMapper {
             return values;
         } catch (JsonProcessingException e) {
             throw HttpErrorException.badRequest(name + " is not valid JSON: " + reason(e));
-        } catch (NumberFormatException | ArithmeticException e) {
+        } catch (NumberFormatException | ArithmeticException _) {
             // The JSON parser throws these exceptions if the exponent of a number does not fit into 32 bits.
             throw HttpErrorException.badRequest(name + " has a number that is too large or too small to be read.");
         } catch (IOException e) {

@@ -32,7 +32,7 @@ public record ErasureJson(Scope scope, Optional<Integer> partition, Bytes key, L
         }
         // The newest schema could give other bytes than the one that the records were written with.
         NewPayload key = NewPayload.read(
-                RecordPart.KEY, body.at("key"), body.required("key", body.value("key")), (choice, json, where) -> {
+                RecordPart.KEY, body.at("key"), body.required("key", body.value("key")), (_, _, where) -> {
                     throw HttpErrorException.badRequest(
                             where + " needs the type STRING or BINARY, because an erasure compares stored bytes.");
                 });

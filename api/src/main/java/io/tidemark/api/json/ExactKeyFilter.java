@@ -16,7 +16,7 @@ public final class ExactKeyFilter {
             byte[] key;
             try {
                 key = Base64.getDecoder().decode(base64);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw parameters.invalid(
                         "exact_key", "is not valid base64. For example, the key tea is encoded as dGVh");
             }

@@ -96,7 +96,7 @@ public record NewRecordJson(
         Optional<Long> number;
         try {
             number = record.number("timestamp", 0, Long.MAX_VALUE);
-        } catch (HttpErrorException e) {
+        } catch (HttpErrorException _) {
             throw record.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED);
         }
         return number.map(TimestampParser::requireMillis);

@@ -52,7 +52,7 @@ public enum RecordDataFormat {
     static Optional<Bytes> base64(String text) {
         try {
             return Optional.of(Bytes.wrap(Base64.getDecoder().decode(text)));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

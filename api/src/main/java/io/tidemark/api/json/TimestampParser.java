@@ -83,7 +83,7 @@ public final class TimestampParser {
      * @throws HttpErrorException 400 if it is not valid
      */
     public static Optional<Long> optional(QueryParameters query, String name) {
-        return query.text(name).map(text -> required(query, name));
+        return query.text(name).map(_ -> required(query, name));
     }
 
     /** Reads the field {@code start} of a subscription or a queue. Returns a timestamp as in ListOffsets. */
@@ -148,7 +148,7 @@ public final class TimestampParser {
                         + " is skipped or occurs twice. Add its UTC offset.");
             }
             return meant.map(in -> time.atZone(in).toInstant().toEpochMilli()).filter(millis -> millis >= 0);
-        } catch (NumberFormatException | DateTimeException e) {
+        } catch (NumberFormatException | DateTimeException _) {
             return Optional.empty();
         }
     }

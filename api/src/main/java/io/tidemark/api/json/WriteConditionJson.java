@@ -83,7 +83,7 @@ public final class WriteConditionJson {
     private static Optional<TopicId> topicId(JsonFieldReader condition) {
         try {
             return condition.text("topic_id").map(TopicId::parse);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw condition.invalid("topic_id", "is not a valid topic id. Send the id that a read returned");
         }
     }

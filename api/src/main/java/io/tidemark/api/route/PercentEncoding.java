@@ -16,7 +16,7 @@ public final class PercentEncoding {
         String bytes = new String(encoded.replace("+", "%2B").getBytes(UTF_8), ISO_8859_1);
         try {
             return StrictUtf8Codec.decode(URLDecoder.decode(bytes, ISO_8859_1).getBytes(ISO_8859_1));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

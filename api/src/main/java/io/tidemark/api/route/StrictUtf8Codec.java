@@ -22,7 +22,7 @@ public final class StrictUtf8Codec {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString());
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return Optional.empty();
         }
     }
@@ -34,7 +34,7 @@ public final class StrictUtf8Codec {
             byte[] bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
             return Optional.of(bytes);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return Optional.empty();
         }
     }

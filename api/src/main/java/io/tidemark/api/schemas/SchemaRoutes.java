@@ -47,9 +47,9 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
                 entry(
                         "listIdsOfGuid",
                         request -> replies(request).list(Stream.of(withGuid(request)), SchemaRoutes::contextAndId)),
-                entry("getRegistryId", request -> ApiReply.json(200, registryId())),
+                entry("getRegistryId", _ -> ApiReply.json(200, registryId())),
                 entry("listContexts", request -> replies(request).list(Stream.of("."), TextNode::valueOf)),
-                entry("listAssociations", request -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode())));
+                entry("listAssociations", _ -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode())));
     }
 
     private ApiReply listSubjects(RegistryRequest request) {

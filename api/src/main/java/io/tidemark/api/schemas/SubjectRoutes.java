@@ -44,7 +44,7 @@ record SubjectRoutes(SchemaRegistry registry) {
                                         .existing(version(request).id()))),
                 entry("listReferrers", this::listReferrers),
                 entry("deleteSubjectVersion", this::deleteVersion),
-                entry("checkCompatibility", request -> check(request, subject -> Optional.empty())),
+                entry("checkCompatibility", request -> check(request, _ -> Optional.empty())),
                 entry(
                         "checkCompatibilityWithVersion",
                         request -> check(request, subject -> comparedVersion(request, subject))));

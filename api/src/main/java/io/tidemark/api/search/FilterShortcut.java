@@ -37,7 +37,7 @@ final class FilterShortcut {
             Math.min(StreamReadConstraints.DEFAULT_MAX_DEPTH, StreamReadConstraints.DEFAULT_MAX_NUM_LEN);
 
     @SuppressWarnings("UnnecessaryLambda") // it is combined with other predicates
-    private static final Predicate<StoredRecord> ANY = record -> true;
+    private static final Predicate<StoredRecord> ANY = _ -> true;
 
     private final DecimalMark mark;
     private final LogFormats formats;

@@ -443,7 +443,7 @@ class HttpSubscriberInvokerIT {
                     while (!listener.isClosed()) {
                         try (Socket socket = listener.accept()) {
                             handler.handle(socket);
-                        } catch (IOException e) {
+                        } catch (IOException _) {
                             // The client or the test has ended.
                         }
                     }
@@ -509,7 +509,7 @@ class HttpSubscriberInvokerIT {
     private void awaitStop() {
         try {
             stopped.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -73,7 +73,7 @@ class HttpApiFailureTest {
     @ParameterizedTest
     @CsvSource({"4499999,200", "4500000,200", "4500001,500"})
     void oversizedResponseIsReplacedByAnError(int size, int status) {
-        ApiReply response = answer(request -> ApiReply.binary(Bytes.wrap(new byte[size])));
+        ApiReply response = answer(_ -> ApiReply.binary(Bytes.wrap(new byte[size])));
         assertThat(response.status()).isEqualTo(status);
     }
 
@@ -116,7 +116,7 @@ class HttpApiFailureTest {
 
     @Test
     void exceptionInALaterReplyBecomesAnErrorReply() {
-        ApiReply first = answer(request -> ApiReply.noContent().followedBy(new CompletableFuture<>(), () -> {
+        ApiReply first = answer(_ -> ApiReply.noContent().followedBy(new CompletableFuture<>(), () -> {
             throw new IllegalStateException("secret");
         }));
 
@@ -125,12 +125,12 @@ class HttpApiFailureTest {
 
     @Test
     void handlerWithoutARouteIsRejected() {
-        assertThatThrownBy(() -> new HttpApi("test").add(Map.of("backDoor", request -> ApiReply.noContent())))
+        assertThatThrownBy(() -> new HttpApi("test").add(Map.of("backDoor", _ -> ApiReply.noContent())))
                 .hasMessageContaining("backDoor");
     }
 
     private static ApiReply failing(RuntimeException failure) {
-        return answer(request -> {
+        return answer(_ -> {
             throw failure;
         });
     }

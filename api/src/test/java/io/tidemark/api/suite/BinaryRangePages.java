@@ -30,7 +30,7 @@ public final class BinaryRangePages {
                 records.add(getRecord(page, rest));
             }
             return Optional.of(new BinaryRangePage(progress, records));
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+        } catch (BufferUnderflowException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
     }

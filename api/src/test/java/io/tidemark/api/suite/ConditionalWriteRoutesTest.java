@@ -94,7 +94,7 @@ abstract class ConditionalWriteRoutesTest {
 
     @Test
     void busyPartitionGets503WithoutTheErrorOfAnUnknownOutcome() {
-        faults.beforeEach((call, number) -> {
+        faults.beforeEach((call, _) -> {
             if (call.isHeadUpdate()) {
                 TopicEnvironment.produce(env.process(), 0, RawBatchBuilder.plain("other", 5));
             }

@@ -206,7 +206,7 @@ abstract class FirstPageTest {
         new TransactionWritingProcess(env).write(2, TransactionWritingProcess.transaction(7, 0), 0);
         api.post(RECORDS, "{\"partition_id\":2,\"timestamp\":7}");
         IntConsumer appendOthers = count ->
-                IntStream.range(0, count).forEach(i -> api.post(RECORDS, "{\"partition_id\":2,\"timestamp\":9}"));
+                IntStream.range(0, count).forEach(_ -> api.post(RECORDS, "{\"partition_id\":2,\"timestamp\":9}"));
         Predicate<String> mayBeIn = range -> api.get(RECORDS + "?isolation_level=read_committed&" + range)
                 .json()
                 .requiredAt("/held_back/0/may_be_in_range")

@@ -341,7 +341,7 @@ abstract class RegistryRoutesTest {
 
     @Test
     void failingStoreGives503AndNever404() {
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
 
         for (String request : List.of(
                 "GET /schemas/ids/1",

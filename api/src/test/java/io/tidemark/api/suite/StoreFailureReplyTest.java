@@ -201,7 +201,7 @@ abstract class StoreFailureReplyTest {
     private void loseReplyToTheFirstAppend() {
         AtomicBoolean isDown = new AtomicBoolean();
         faults.lose(StoreCall::isHeadUpdate, 1, Loss.LOST_REPLY)
-                .fail(call -> isDown.get())
+                .fail(_ -> isDown.get())
                 .beforeFirst(StoreCall::isHeadUpdate, () -> isDown.set(true));
     }
 

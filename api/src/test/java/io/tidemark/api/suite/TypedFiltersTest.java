@@ -310,7 +310,7 @@ abstract class TypedFiltersTest {
         ApiResponse created = subscribe(pattern);
         assertThat(created.status()).as(created.text()).isEqualTo(201);
         StringJoiner offsets = new StringJoiner(" ");
-        SubscriberInvoker function = (name, records) -> {
+        SubscriberInvoker function = (_, records) -> {
             records.forEach(record -> offsets.add(Long.toString(record.sourceOffset())));
             return new SubscriberInvoker.Response.Handled();
         };

@@ -143,7 +143,7 @@ public final class AwsBill implements Callable<Integer> {
     }
 
     private CompletableFuture<Result> start(Setup setup, Executor threads) {
-        return runs.computeIfAbsent(setup, same -> CompletableFuture.supplyAsync(() -> run(setup), threads));
+        return runs.computeIfAbsent(setup, _ -> CompletableFuture.supplyAsync(() -> run(setup), threads));
     }
 
     /** A run that fell behind is repeated more slowly. */

@@ -340,7 +340,7 @@ final class Clients {
         private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record) {
             long sentNanos = time.nanos();
             tally.sent();
-            return producer.send(record, (stored, failure) -> {
+            return producer.send(record, (_, failure) -> {
                 if (failure == null) {
                     tally.acknowledged(time.nanos() - sentNanos);
                 } else {

@@ -321,7 +321,7 @@ public final class ApiClient implements Cluster {
     public JsonNode parse(byte[] json) {
         try {
             return Page.JSON.readTree(json);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw strangeAnswer();
         }
     }
@@ -427,7 +427,7 @@ public final class ApiClient implements Cluster {
     private JsonNode errorIn(byte[] body) {
         try {
             return Page.JSON.readTree(body);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return MissingNode.getInstance();
         }
     }

@@ -88,7 +88,7 @@ public final class NameHints {
     private static List<String> orNone(Supplier<List<String>> names) {
         try {
             return names.get();
-        } catch (CommandFailure e) {
+        } catch (CommandFailure _) {
             return List.of();
         }
     }

@@ -31,7 +31,7 @@ public final class PasswordPrompt {
             System.err.print(Terminal.safe(question));
             System.err.flush();
             return Optional.ofNullable(typed.readLine());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         } finally {
             System.err.println();
@@ -47,7 +47,7 @@ public final class PasswordPrompt {
                     .redirectInput(TERMINAL)
                     .start();
             return stty.onExit().join().exitValue() == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -54,9 +54,9 @@ record ServerTrust(Optional<Path> authorities) {
                 throw new CertificateException();
             }
             return found;
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new CommandFailure("The file " + file + " cannot be read. Check --ca or TIDEMARK_CA.");
-        } catch (CertificateException e) {
+        } catch (CertificateException _) {
             throw new CommandFailure("The file " + file + " for --ca " + defectOf(text));
         }
     }

@@ -42,7 +42,7 @@ final class BadRows {
     private String firstDoubt = "";
     private long known = Long.MAX_VALUE;
     private long knownDoubts = Long.MAX_VALUE;
-    private Consumer<String> newRows = row -> {};
+    private Consumer<String> newRows = _ -> {};
 
     /** Whether the pass has left out the header or the byte order mark of a further file, which was joined to the first. */
     boolean isJoined;

@@ -37,7 +37,7 @@ public final class ExportedRecord {
         }
         try {
             return read(0, line.utf8(), new HashMap<>()).record().payloadBytes() > ProduceLimits.MAX_RECORD_BYTES;
-        } catch (BadRow e) {
+        } catch (BadRow _) {
             return true;
         }
     }
@@ -76,7 +76,7 @@ public final class ExportedRecord {
                     default -> parser.skipChildren();
                 }
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new BadRow(line, "a header, or data of type BINARY, is not valid base64.");
         }
         return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition, offset, false);

@@ -161,7 +161,7 @@ public final class InputFile {
             return tried.firstPass.badRows().count() == 0
                     && tried.summary.maxTimestampMs()
                             <= source.clock().millis() + Duration.ofDays(1).toMillis();
-        } catch (InputException e) {
+        } catch (InputException _) {
             return false;
         }
     }

@@ -107,7 +107,7 @@ public record InputSummary(
             }
             if (input.exportedOffset().isPresent()) {
                 LongSummaryStatistics range = offsets.computeIfAbsent(
-                        input.exportedPartition().orElse(-1), any -> new LongSummaryStatistics());
+                        input.exportedPartition().orElse(-1), _ -> new LongSummaryStatistics());
                 long offset = input.exportedOffset().getAsLong();
                 if (offset <= range.getMax() && stepsBack.size() < MAX_STEPS_BACK) {
                     stepsBack.add(input.exportedIdentity());

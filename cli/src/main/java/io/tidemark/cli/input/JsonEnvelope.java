@@ -67,7 +67,7 @@ final class JsonEnvelope {
                     .substring((int) parser.currentLocation().getCharOffset())
                     .isBlank();
             return isOnly || envelope.hasTimeOfPage ? envelope.array : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The object goes on after the sample. If it is invalid instead, the pass over the file says so.
             return envelope.array;
         }

@@ -82,7 +82,7 @@ final class JsonRecordParser implements RecordParser {
     static Optional<Map<String, String>> fieldsOf(String line) {
         try {
             return line.startsWith("{") ? Optional.of(read(0, line, new ArrayList<>())) : Optional.empty();
-        } catch (IOException | BadRow e) {
+        } catch (IOException | BadRow _) {
             return Optional.empty();
         }
     }

@@ -211,7 +211,7 @@ final class LineTimeFinder {
     /** Returns the first key of a logfmt line that has a time, apart from the known one. */
     Optional<String> timeKey(String line, String known) {
         return LogfmtPair.first(
-                line, pair -> inPair(line, pair).map(any -> pair.key()).filter(key -> !key.equals(known)));
+                line, pair -> inPair(line, pair).map(_ -> pair.key()).filter(key -> !key.equals(known)));
     }
 
     private Optional<Found> inPair(String line, LogfmtPair pair) {

@@ -86,7 +86,7 @@ record TableShape(CSVFormat syntax, int columns, long rows, int titleRows, boole
         List<CSVRecord> rows = new ArrayList<>();
         try (CSVParser parser = CSVParser.parse(beginning, syntax)) {
             parser.stream().filter(row -> filled(row) > 0).limit(SAMPLE_ROWS).forEachOrdered(rows::add);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             // The separator is wrong, or the sample ends inside quotes. The rows before still count.
             return rows;
         }

@@ -164,7 +164,7 @@ final class TextBesideTime {
     private void requireOneKindOfClock(long number, Found found) {
         String time = found.time().text();
         boolean endsWithHalf = time.endsWith("M") || time.endsWith("m");
-        boolean firstEndsWithHalf = hasHalf.computeIfAbsent(found.time().form(), any -> endsWithHalf);
+        boolean firstEndsWithHalf = hasHalf.computeIfAbsent(found.time().form(), _ -> endsWithHalf);
         if (firstEndsWithHalf != endsWithHalf && options.otherTimes.isEmpty()) {
             throw new TimeDoubt(
                     number,

@@ -94,7 +94,7 @@ final class TimeAdvice {
         Options first = orders.get(0);
         first.regex().ifPresent(regex -> all.add("--time-regex " + forShell(regex)));
         first.format()
-                .ifPresent(any -> all.add(orders.stream()
+                .ifPresent(_ -> all.add(orders.stream()
                         .map(order -> forShell(order.format().orElseThrow()))
                         .collect(Collectors.joining(" or ", "--time-format ", ""))));
         if (first.needsDate()) {

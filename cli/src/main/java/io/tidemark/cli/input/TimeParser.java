@@ -157,7 +157,7 @@ final class TimeParser {
         List<String> notes = new ArrayList<>();
         firstTime.ifPresent(time -> notes.add("timestamps look like " + InputException.quote(time)));
         unit.ifPresent(name -> notes.add("timestamp unit: " + name + " since 1970"));
-        orderMatters.ifPresent(time ->
+        orderMatters.ifPresent(_ ->
                 notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
         firstDateFromAbove.ifPresent(
                 date -> notes.add("date of the first line: " + date + ", based on earlier loads of this log"));
@@ -217,7 +217,7 @@ final class TimeParser {
                     .flatMap(named -> spellings.zones().resolve(named.name(), local))
                     .orElse(zone);
             return Optional.of(local.atZone(where).toInstant().toEpochMilli());
-        } catch (DateTimeException | ArithmeticException e) {
+        } catch (DateTimeException | ArithmeticException _) {
             return Optional.empty();
         }
     }
@@ -228,7 +228,7 @@ final class TimeParser {
         try {
             return spellings.zones().resolve(other.name(), anyTime).isEmpty()
                     || !estimate(time, nowMs()).equals(estimate(time.with(time.text(), Optional.of(other)), nowMs()));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return true;
         }
     }

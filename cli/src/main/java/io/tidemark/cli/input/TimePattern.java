@@ -111,7 +111,7 @@ final class TimePattern {
                     return Optional.empty();
                 }
             }
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             // Only an offset out of range is thrown here.
             return Optional.empty();
         }

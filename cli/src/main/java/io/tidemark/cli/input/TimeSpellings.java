@@ -318,7 +318,7 @@ final class TimeSpellings {
                     local.getDayOfMonth(),
                     Optional.of(local.toLocalTime().truncatedTo(ChronoUnit.MILLIS)),
                     zone));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -379,7 +379,7 @@ final class TimeSpellings {
         Optional<LocalTime> clock;
         try {
             clock = Optional.of(timeOfDay(clockAlone, text));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
         Optional<Zone> zone = zones.after(text, clockAlone.end());
@@ -393,7 +393,7 @@ final class TimeSpellings {
             return Optional.of(withZoneAfter(time, text, start + found.length()));
         }
         return options.date.map(
-                date -> new Calendar(text.substring(start, end), Form.NO_DATE, Calendar.NO_YEAR, 0, 0, clock, zone));
+                _ -> new Calendar(text.substring(start, end), Form.NO_DATE, Calendar.NO_YEAR, 0, 0, clock, zone));
     }
 
     private static Calendar calendar(

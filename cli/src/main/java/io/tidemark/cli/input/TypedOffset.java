@@ -52,7 +52,7 @@ public record TypedOffset(Origin origin, long number) {
             try {
                 long number = Long.parseLong(text);
                 return new TypedOffset(number < 0 ? Origin.END : Origin.ZERO, number);
-            } catch (NumberFormatException e) {
+            } catch (NumberFormatException _) {
                 throw new TypeConversionException(text + " is not an offset such as 4711, -5, start or end");
             }
         }

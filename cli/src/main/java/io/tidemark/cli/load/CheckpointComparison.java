@@ -53,7 +53,7 @@ final class CheckpointComparison {
         try {
             CheckedFile other = otherReading.get();
             return loadedLength(other, history) > loadedLength(usual, history) ? other : usual;
-        } catch (InputException e) {
+        } catch (InputException _) {
             return usual;
         }
     }

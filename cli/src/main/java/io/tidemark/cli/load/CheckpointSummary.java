@@ -83,7 +83,7 @@ record CheckpointSummary(List<Long> pieces, String pageToken) {
             token = page.nextPageToken().orElse("");
             hasMore = !token.isEmpty();
         }
-        Optional<JsonNode> last = records.stream().reduce((older, newer) -> newer);
+        Optional<JsonNode> last = records.stream().reduce((_, newer) -> newer);
         Optional<JsonNode> head = last.map(record -> record.at("/value/data"));
         if (records.size() < HEADS_PER_PAGE) {
             return head;

@@ -79,7 +79,7 @@ final class DoubledRecords {
      * @param rest the summary of the other records
      */
     Optional<Long> find(Consumer<CheckedFile.RecordSink> records, long loaded, InputSummary rest) {
-        if (search(rest.minTimestampMs(), rest.maxTimestampMs(), any -> Optional.of(0L))
+        if (search(rest.minTimestampMs(), rest.maxTimestampMs(), _ -> Optional.of(0L))
                 .isEmpty()) {
             return Optional.empty();
         }

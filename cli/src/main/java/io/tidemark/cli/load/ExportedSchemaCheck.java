@@ -99,7 +99,7 @@ final class ExportedSchemaCheck {
     private static boolean isSame(Bytes one, Bytes other) {
         try {
             return one.equals(other) || JSON.readTree(one.utf8()).equals(BY_VALUE, JSON.readTree(other.utf8()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -49,7 +49,7 @@ final class FileSchemas implements SchemaStep {
                 return check.decode(part, record)
                         .or(() -> part.of(record))
                         .map(subject.encoder(choice.schemaId())::encode);
-            } catch (MisfitException | SchemaException e) {
+            } catch (MisfitException | SchemaException _) {
                 return part.of(record);
             }
         }

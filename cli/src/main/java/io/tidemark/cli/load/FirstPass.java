@@ -152,7 +152,7 @@ record FirstPass(
     private Optional<CheckedFile> tryCheck(SourceFile file, long size, boolean isLineEnd) {
         try {
             return Optional.of(check(file, size, isLineEnd));
-        } catch (InputException e) {
+        } catch (InputException _) {
             return Optional.empty();
         }
     }

@@ -134,7 +134,7 @@ final class Follower {
             }
             step.run();
             return true;
-        } catch (FileBytes.ChangedException e) {
+        } catch (FileBytes.ChangedException _) {
             clock.sleep(POLL);
         } catch (ApiOutage e) {
             hadOutage = true;
@@ -172,7 +172,7 @@ final class Follower {
             CheckedFile checked = check(file, FirstPass::checkWholeLines);
             load(checked);
             return Optional.of(checked.asKnownTo(history));
-        } catch (InputException.NoRecords e) {
+        } catch (InputException.NoRecords _) {
             return Optional.empty();
         } catch (InputException e) {
             boolean mayPass = mayPassWithMoreLines(e, file, wasRunning);
@@ -287,7 +287,7 @@ final class Follower {
     private void loadEnded(SourceFile file) {
         try {
             load(checkEnded(file));
-        } catch (InputException.NoRecords e) {
+        } catch (InputException.NoRecords _) {
             // A log that got no line before its rotation is as it should be.
         } catch (InputException.BadRow e) {
             if (!isSettled) {
@@ -352,7 +352,7 @@ final class Follower {
                 return file.is(found.attributes())
                         && (isAtRest || checked.bytes() == found.attributes().size());
             }
-        } catch (InputException.NoRecords e) {
+        } catch (InputException.NoRecords _) {
             return isAtRest;
         } catch (InputException | Loader.UndecidedException e) {
             if (isAtRest && e instanceof InputException && !firstPass.options().leavesOutBadRows()) {

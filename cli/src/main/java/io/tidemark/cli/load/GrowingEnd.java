@@ -73,7 +73,7 @@ final class GrowingEnd {
     void follow(BooleanSupplier awaitMore, Consumer<String> skippedRows) {
         try {
             read(awaitMore, skippedRows);
-        } catch (Stop e) {
+        } catch (Stop _) {
             progress.clear();
         }
     }

@@ -16,7 +16,7 @@ record LoadClock(Clock source, Consumer<Duration> sleeper) {
     private static void sleepReally(Duration pause) {
         try {
             Thread.sleep(pause.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CommandFailure("Interrupted.");
         }

@@ -291,7 +291,7 @@ public final class LoadCommand implements Callable<Integer> {
             loadUndated(loader(api, topic, firstPass), opened, firstPass);
         }
         List<Loader> loaders =
-                files.stream().map(path -> loader(api, topic, firstPass)).toList();
+                files.stream().map(_ -> loader(api, topic, firstPass)).toList();
         requireKnownOrPresent(sources, loaders.get(0).checkpoints().history());
         ExecutorService threads = Executors.newFixedThreadPool(files.size());
         try {
@@ -332,7 +332,7 @@ public final class LoadCommand implements Callable<Integer> {
         for (SourceFile file : inOrder(sources)) {
             try {
                 checked.add(firstPass.after(checked).checkWholeLines(file));
-            } catch (InputException | FileBytes.ChangedException e) {
+            } catch (InputException | FileBytes.ChangedException _) {
                 // Its follower looks at it again.
             }
         }

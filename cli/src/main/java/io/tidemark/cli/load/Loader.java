@@ -431,7 +431,7 @@ final class Loader {
                                 topic,
                                 record -> schemas.encode(record, file.schemas()),
                                 keepsPartitions,
-                                offsets.areBefore(rest) ? offsets.at(topic.endOffsets(api), 0)::cover : stored -> false,
+                                offsets.areBefore(rest) ? offsets.at(topic.endOffsets(api), 0)::cover : _ -> false,
                                 DoubledRecords.CHUNK_RECORDS)
                         .find(records, loaded, rest));
     }

@@ -43,7 +43,7 @@ final class OlderCopy {
         partitionOfLast = part.producer().partitionOf(number, record);
         for (InputRecord stored : part.producer().stored(record)) {
             NewRecord content = stored.record();
-            expected.computeIfAbsent(partitionOfLast, partition -> new RecordHashes())
+            expected.computeIfAbsent(partitionOfLast, _ -> new RecordHashes())
                     .add(withoutTime(content.key(), content.value(), content.headers()));
         }
     }

@@ -23,7 +23,7 @@ final class OpenFiles {
                     .filter(process -> SourceFile.name(process).matches("\\d+"))
                     .flatMap(process -> entriesOf(process.resolve("fd")).stream())
                     .anyMatch(descriptor -> writesTo(descriptor, real));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file has lost its name. The other signs of a writer still count.
             return false;
         }
@@ -33,7 +33,7 @@ final class OpenFiles {
     private static List<Path> entriesOf(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
     }
@@ -43,7 +43,7 @@ final class OpenFiles {
             return Files.readSymbolicLink(descriptor).equals(file)
                     && Files.getPosixFilePermissions(descriptor, NOFOLLOW_LINKS)
                             .contains(PosixFilePermission.OWNER_WRITE);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The descriptor has just been closed.
             return false;
         }

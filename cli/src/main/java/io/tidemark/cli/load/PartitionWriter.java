@@ -84,7 +84,7 @@ final class PartitionWriter {
     Optional<Receipt> sendAhead(long firstNumber, List<InputRecord> records) {
         try {
             return Optional.of(send(firstNumber, records));
-        } catch (ApiRefusal e) {
+        } catch (ApiRefusal _) {
             return Optional.empty();
         }
     }

@@ -111,7 +111,7 @@ final class RotatedFiles {
                     }
                 }
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // The files are being renamed. The next look finds them.
             return List.of();
         } catch (IOException e) {

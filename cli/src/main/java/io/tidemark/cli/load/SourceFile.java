@@ -84,7 +84,7 @@ final class SourceFile implements AutoCloseable {
     static Optional<SourceFile> find(Path path) {
         try {
             return Optional.of(path.equals(STANDARD_INPUT) ? copyOf(path, System.in) : openPath(path));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw unreadable(e);
@@ -213,7 +213,7 @@ final class SourceFile implements AutoCloseable {
     Optional<BasicFileAttributes> atPath() {
         try {
             return isPipe() ? Optional.empty() : Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw unreadable(e);

@@ -22,7 +22,7 @@ final class UndatedFiles {
         Path log = file.log();
         return older.stream()
                 .filter(other -> other.isUndated() && other.source().log().equals(log))
-                .reduce((first, second) -> second);
+                .reduce((_, second) -> second);
     }
 
     /** Returns whether one file is a copy of the other: all their records are equal, or the first four. */

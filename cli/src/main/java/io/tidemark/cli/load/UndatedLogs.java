@@ -46,7 +46,7 @@ final class UndatedLogs {
         String option = description.path("option").asText();
         Start start = new Start(times.first(), option);
         Deque<Start> known =
-                starts.computeIfAbsent(description.path("first_line_sha256").asText(), any -> new ArrayDeque<>());
+                starts.computeIfAbsent(description.path("first_line_sha256").asText(), _ -> new ArrayDeque<>());
         if (known.stream().noneMatch(other -> other.time().equals(start.time()))) {
             known.addFirst(start);
         }

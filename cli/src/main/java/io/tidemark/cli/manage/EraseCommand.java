@@ -202,7 +202,7 @@ public final class EraseCommand implements Callable<Integer> {
         try {
             return text.map(Bytes::utf8)
                     .orElseGet(() -> Bytes.wrap(Base64.getDecoder().decode(base64.orElseThrow())));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new ParameterException(
                     spec.commandLine(), "--key-base64 is not valid base64. For example, the key tea is dGVh");
         }

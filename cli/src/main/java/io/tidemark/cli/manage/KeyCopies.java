@@ -152,7 +152,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 String origin =
                         record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
                 if (record.hasValue() || record.origin().isPresent()) {
-                    origins.computeIfAbsent(record.partition(), any -> new HashSet<>())
+                    origins.computeIfAbsent(record.partition(), _ -> new HashSet<>())
                             .add(origin);
                 } else if (KeyCounts.hasErasureRequest(api, name, record.partition(), record.offset())) {
                     origins.put(record.partition(), new HashSet<>());

@@ -177,7 +177,7 @@ final class KeyCounts {
     }
 
     private void count(Bytes key, Found record) {
-        keys.computeIfAbsent(key, any -> new TreeMap<>())
+        keys.computeIfAbsent(key, _ -> new TreeMap<>())
                 .merge(record.partition(), InPartition.of(record), InPartition::plus);
     }
 

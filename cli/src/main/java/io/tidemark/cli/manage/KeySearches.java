@@ -47,7 +47,7 @@ final class KeySearches {
                             .valueStream()
                             .filter(header ->
                                     ORIGINS.contains(header.path("name").asText()))
-                            .reduce((earlier, later) -> later)
+                            .reduce((_, later) -> later)
                             .map(header -> Bytes.wrap(Base64.getDecoder()
                                             .decode(header.path("value").asText("")))
                                     .utf8()));

@@ -38,7 +38,7 @@ final class TopicLeftovers {
                 "Its Iceberg table is kept, if it has one.",
                 () -> api.find(ApiCall.topicPath(topic) + "/table", TableData.class).stream()
                         .filter(table -> table.state() != TableData.State.DROPPING)
-                        .map(table -> "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic
+                        .map(_ -> "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic
                                 + "` deletes it.")
                         .toList());
     }
@@ -83,7 +83,7 @@ final class TopicLeftovers {
     static List<String> unlessRefused(String otherwise, Supplier<List<String>> sentences) {
         try {
             return sentences.get();
-        } catch (ApiRefusal e) {
+        } catch (ApiRefusal _) {
             return List.of(otherwise);
         }
     }

@@ -156,7 +156,7 @@ public final class TopicsCommand implements Runnable {
                 return "forever";
             }
             return ms == 0 ? "0" : ConfigWords.of(Duration.ofMillis(ms));
-        } catch (CommandFailure e) {
+        } catch (CommandFailure _) {
             return "unknown, because its configs cannot be read";
         }
     }

@@ -115,7 +115,7 @@ final class AppendedOutput {
                 file.get().channel().truncate(size);
             }
             return cause;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new CommandFailure(
                     cause.getMessage() + "; the output file could not be truncated either. Truncate it to " + size
                             + " bytes before the next run.");

@@ -59,7 +59,7 @@ final class CursorFile implements AutoCloseable {
     private boolean tryLock() throws IOException {
         try {
             return lock.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return false;
         }
     }

@@ -18,7 +18,7 @@ final class KeyIndexHint {
         try {
             return Optional.of(api.config(source.topic, CONFIG))
                     .filter(value -> value.equalsIgnoreCase("false"))
-                    .map(off -> "tidemark: this search for a key scans the topic. An index makes it faster:"
+                    .map(_ -> "tidemark: this search for a key scans the topic. An index makes it faster:"
                             + " tidemark topics configure " + source.topic + " " + CONFIG + "=true");
         } catch (CommandFailure hintsNeverFailACommand) {
             return Optional.empty();

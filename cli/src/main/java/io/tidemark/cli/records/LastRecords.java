@@ -126,7 +126,7 @@ record LastRecords(ApiClient api, SourceOptions source, Map<String, String> para
             for (ReadRecord record : page.records()) {
                 found.computeIfPresent(
                         record.partition(),
-                        (partition, own) ->
+                        (_, own) ->
                                 own.isEmpty() || record.offset() < own.get(0).offset() ? null : own);
             }
             if (page.isLast()) {

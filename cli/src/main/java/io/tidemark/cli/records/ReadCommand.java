@@ -364,7 +364,7 @@ public final class ReadCommand implements Runnable {
         if (limit < Long.MAX_VALUE && (isBackward() || isFirstFromATime)) {
             count = run.printByTime(limit);
         } else {
-            count = run.print(offset.filter(END::equals).map(end -> "latest"), limit, follow);
+            count = run.print(offset.filter(END::equals).map(_ -> "latest"), limit, follow);
         }
         hasGaps = run.hasGaps();
         uncompared = Optional.of(run.uncompared());

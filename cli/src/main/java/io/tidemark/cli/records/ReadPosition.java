@@ -226,7 +226,7 @@ final class ReadPosition implements AutoCloseable {
             saveAndRelease();
         } catch (CommandFailure e) {
             err.println("tidemark: " + e.getMessage());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

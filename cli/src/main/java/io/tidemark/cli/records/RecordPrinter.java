@@ -393,7 +393,7 @@ final class RecordPrinter {
                 parser.finishToken(); // Jackson reads a string much faster than it skips one.
             }
             return parser.nextToken() == null;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -49,7 +49,7 @@ record TypedSpan(Optional<Instant> first, Optional<Instant> end) {
                 }
                 ZonedDateTime base = from.startsWith("-") && to.matches(LENGTH) ? now : first.orElse(now);
                 return Optional.of(of(first, Optional.of(time(to, base))));
-            } catch (InputException e) {
+            } catch (InputException _) {
                 return Optional.empty();
             }
         }

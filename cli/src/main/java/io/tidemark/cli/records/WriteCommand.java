@@ -258,7 +258,7 @@ public final class WriteCommand implements Callable<Integer> {
             send();
             throw e;
         }
-        ifEnd.ifPresent(any -> record.put("id", Long.toString(number)));
+        ifEnd.ifPresent(_ -> record.put("id", Long.toString(number)));
         String json = record.toString();
         long size = waitingBytes + json.length();
         if (ifEnd.isPresent() && (number > HttpLimits.MAX_BATCH_ENTRIES || size > HttpLimits.MAX_CARRIED_BYTES)) {

@@ -96,7 +96,7 @@ final class SchemaFile {
                     || schema.isTextual()
                     || Set.of("record", "enum", "fixed", "map")
                             .contains(schema.path("type").asText());
-        } catch (SchemaException e) {
+        } catch (SchemaException _) {
             return false; // The registry will say where it is wrong.
         }
     }
@@ -110,7 +110,7 @@ final class SchemaFile {
             }
             return StrictUtf8Codec.decode(bytes)
                     .orElseThrow(() -> new CommandFailure(file + " is not valid UTF-8. Save it as UTF-8."));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new CommandFailure("There is no file " + file + ".");
         } catch (IOException e) {
             throw new CommandFailure(file + " cannot be read: " + e.getMessage());

@@ -77,7 +77,7 @@ public final class StorageOptions {
 
     /** Works like {@link #location}, for a command that uses only items. It needs no {@code --bucket}. */
     public StorageBackend locationOfItems() {
-        return location(bucket.or(() -> table.map(name -> "unused")));
+        return location(bucket.or(() -> table.map(_ -> "unused")));
     }
 
     /** Returns the location of a second table beside {@code --table}. Call {@link #location} first. */
@@ -142,7 +142,7 @@ public final class StorageOptions {
         public Path convert(String text) {
             try {
                 return Path.of(text);
-            } catch (InvalidPathException e) {
+            } catch (InvalidPathException _) {
                 throw new TypeConversionException(text + " is not a path");
             }
         }
@@ -156,7 +156,7 @@ public final class StorageOptions {
                 if (url.isAbsolute() && url.getHost() != null) {
                     return url;
                 }
-            } catch (URISyntaxException e) {
+            } catch (URISyntaxException _) {
                 // Fall through to the exception below.
             }
             throw new TypeConversionException(text + " is not a URL such as http://127.0.0.1:4566");

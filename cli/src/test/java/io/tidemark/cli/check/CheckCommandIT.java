@@ -50,7 +50,7 @@ class CheckCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final LocalServer server = start(Optional.of(Duration.ofSeconds(1)));
-    private final UnreliableProxy gateway = new UnreliableProxy(server.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy gateway = new UnreliableProxy(server.url().toString(), _ -> Fate.FORWARD);
 
     private final HttpServer functions =
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -187,7 +187,7 @@ class CheckCommandIT {
     @ParameterizedTest
     @ValueSource(ints = {503, 504})
     void gatewayThatStopsWaitingSaysThatTheOutcomeIsUnknown(int status) {
-        gateway.refuse(status, request -> true);
+        gateway.refuse(status, _ -> true);
         ApiClient api = CommandLine.populateCommand(
                         new ConnectionOptions(), "--url=" + gateway.url() + "/v3/clusters/local")
                 .connect();
@@ -386,7 +386,7 @@ class CheckCommandIT {
         ConnectionOptions connection = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + gateway.url());
         topic.create(connection.connect(), 1, Map.of());
         CompletableFuture<Boolean> isOver = new CompletableFuture<>();
-        gateway.refuse(500, request -> isOver.join());
+        gateway.refuse(500, _ -> isOver.join());
 
         Optional<String> problem = topic.delete(Duration.ofMillis(10));
         isOver.complete(true);

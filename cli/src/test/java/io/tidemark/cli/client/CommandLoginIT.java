@@ -287,7 +287,7 @@ class CommandLoginIT {
 
     @Test
     void passwordIsSentInClearOnlyToALoopbackAddress() throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(url, n -> UnreliableProxy.Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(url, _ -> UnreliableProxy.Fate.FORWARD)) {
             // This spelling reaches the proxy, but is not among those that the command takes for this machine.
             assertFails(
                     "The password was not sent",

@@ -32,7 +32,7 @@ class ConnectionOptionsIT {
 
     @Test
     void environmentGivesTheUrlAndTheToken() throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), n -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             ApiClient api = new ConnectionOptions()
                     .connect(Map.of("TIDEMARK_URL", proxy.url() + "/v3/clusters/local/", "TIDEMARK_TOKEN", "a.b.c\n"));
 
@@ -103,8 +103,8 @@ class ConnectionOptionsIT {
 
     @Test
     void forbiddenByTheGatewayNamesTheMethodAndThePathWithoutTheQuery() throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), n -> Fate.FORWARD)) {
-            proxy.refuse(403, "Forbidden", request -> true);
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
+            proxy.refuse(403, "Forbidden", _ -> true);
             ApiClient api = new ConnectionOptions().connect(Map.of("TIDEMARK_URL", proxy.url() + "/v3/clusters/local"));
 
             assertThatThrownBy(() -> api.json(ApiCall.get("/topics/orders/records", Map.of("key", "ann"))))

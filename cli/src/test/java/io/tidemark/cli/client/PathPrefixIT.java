@@ -26,7 +26,7 @@ class PathPrefixIT {
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
     @AutoClose
-    private final UnreliableProxy gateway = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy gateway = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
 
     private final List<String> withoutPrefix = new CopyOnWriteArrayList<>();
 

@@ -36,8 +36,8 @@ public final class UnreliableProxy implements AutoCloseable {
     private volatile String refusalBody = "";
     private volatile UnaryOperator<String> change = UnaryOperator.identity();
     private volatile UnaryOperator<String> changeAnswer = UnaryOperator.identity();
-    private volatile Function<String, Optional<Integer>> refusal = request -> Optional.empty();
-    private volatile Function<Headers, Optional<Integer>> headerRefusal = headers -> Optional.empty();
+    private volatile Function<String, Optional<Integer>> refusal = _ -> Optional.empty();
+    private volatile Function<Headers, Optional<Integer>> headerRefusal = _ -> Optional.empty();
     private final Set<String> passedHeaders = new CopyOnWriteArraySet<>(
             List.of("Content-Type", "Content-Encoding", "Accept", "Idempotency-Key", "Tidemark-Transactional-Id"));
 
@@ -88,7 +88,7 @@ public final class UnreliableProxy implements AutoCloseable {
         this.refusalBody = "{\"message\":\"" + message + "\"}";
         this.headerRefusal = headers -> Optional.ofNullable(headers.getFirst(name))
                 .filter(value -> value.contains(text))
-                .map(any -> status);
+                .map(_ -> status);
     }
 
     public void dropHeader(String name) {
@@ -147,7 +147,7 @@ public final class UnreliableProxy implements AutoCloseable {
                     changeAnswer.apply(new String(answer.body(), ISO_8859_1)).getBytes(ISO_8859_1);
             exchange.sendResponseHeaders(answer.statusCode(), sent.length == 0 ? -1 : sent.length);
             exchange.getResponseBody().write(sent);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

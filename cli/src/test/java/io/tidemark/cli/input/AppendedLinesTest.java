@@ -55,9 +55,9 @@ class AppendedLinesTest {
                     Optional.empty(),
                     Optional.empty(),
                     Spool.none(),
-                    record -> {});
+                    _ -> {});
             AtomicBoolean hasGrown = new AtomicBoolean();
-            assertThatThrownBy(() -> file.follow(this::add, skipped::add, open -> {
+            assertThatThrownBy(() -> file.follow(this::add, skipped::add, _ -> {
                         if (hasGrown.getAndSet(true)) {
                             throw new CancellationException();
                         }

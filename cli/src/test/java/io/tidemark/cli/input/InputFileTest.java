@@ -393,7 +393,7 @@ class InputFileTest {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
         return InputFile.check(
-                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), Spool.none(), record -> {});
+                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), Spool.none(), _ -> {});
     }
 
     static FileBytes bytes(Path path) {

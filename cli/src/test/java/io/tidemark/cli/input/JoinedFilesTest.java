@@ -135,7 +135,7 @@ class JoinedFilesTest {
                         Optional.empty(),
                         Optional.empty(),
                         Spool.none(),
-                        record -> {})
+                        _ -> {})
                 .read(input -> records.add(
                         input.record().timestampMs() + " " + input.value().utf8()));
         return records;

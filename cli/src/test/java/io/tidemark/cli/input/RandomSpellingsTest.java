@@ -103,7 +103,7 @@ class RandomSpellingsTest {
 
     /** The continuations that could also begin a record, with the time that such a record has in a zone. */
     private static final Map<String, Function<ZoneId, Instant>> LIKE_RECORDS = Map.of(
-            "1445412480 bytes", zone -> Instant.ofEpochSecond(1_445_412_480),
+            "1445412480 bytes", _ -> Instant.ofEpochSecond(1_445_412_480),
             "since 2015-10-21",
                     zone -> LocalDate.of(2015, 10, 21).atStartOfDay(zone).toInstant());
 
@@ -244,7 +244,7 @@ class RandomSpellingsTest {
             return LIKE_RECORDS.entrySet().stream()
                     .map(kind -> text.lines()
                             .filter(kind.getKey()::equals)
-                            .map(line -> kind.getValue().apply(zoneOfBareTimes))
+                            .map(_ -> kind.getValue().apply(zoneOfBareTimes))
                             .toList())
                     .toList();
         }

@@ -63,7 +63,7 @@ public record Samples(Path directory, ZoneId machineZone) {
                     Optional.empty(),
                     Optional.empty(),
                     spool,
-                    record -> {});
+                    _ -> {});
             List<InputRecord> records = new ArrayList<>();
             file.read(records::add);
             return new Loaded(file.summary(), records);

@@ -152,7 +152,7 @@ class SpooledRecordsTest {
                 Optional.empty(),
                 Optional.of(counter),
                 spool,
-                record -> {});
+                _ -> {});
     }
 
     private static List<InputRecord> recordsOf(SpooledRecords kept) {

@@ -55,7 +55,7 @@ class BatchesInFlightIT {
         rig.append("app.log", String.join("\n", lines) + "\n");
         AtomicInteger overtakers = new AtomicInteger();
         AtomicInteger batches = new AtomicInteger();
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             proxy.rewriteAnswers(answer -> {
                 overtakers.addAndGet(answer.contains("OUT_OF_ORDER_SEQUENCE_NUMBER") ? 1 : 0);
                 return answer;
@@ -101,7 +101,7 @@ class BatchesInFlightIT {
                 "app.log",
                 "2024-03-09 08:15:00 %s\n".formatted("x".repeat(1_000)).repeat(9));
         AtomicInteger batches = new AtomicInteger();
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             // The proxy refuses batches as the new topic does once a later one has reached it first.
             proxy.refuse(409, request -> {
                 int batch = request.contains("x".repeat(1_000)) ? batches.incrementAndGet() : 0;

@@ -232,14 +232,14 @@ class GrowingLogIT {
     @Nightly
     void followerNamesARotatedFileThatItCannotUnpack() {
         rig.append(LOG, text(1, 1));
-        rig.follow(pause -> false, LOG);
+        rig.follow(_ -> false, LOG);
         rig.append("app.log.1.xz", new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z', 0, 0, 4});
         rig.pass(Duration.ofMinutes(1));
 
-        assertThat(rig.follow(pause -> false, LOG).err())
+        assertThat(rig.follow(_ -> false, LOG).err())
                 .contains("app.log.1.xz")
                 .endsWith("and continue, pass --skip-bad.");
-        assertThat(rig.follow(pause -> false, LOG, "--skip-bad").err()).contains("app.log.1.xz", "is skipped");
+        assertThat(rig.follow(_ -> false, LOG, "--skip-bad").err()).contains("app.log.1.xz", "is skipped");
     }
 
     @Test
@@ -579,7 +579,7 @@ class GrowingLogIT {
     @Test
     @Nightly
     void followedPipeEndsWithItsLastLine() {
-        assertThat(withInput(text(1, 3).strip(), () -> rig.follow(pause -> true, "-"))
+        assertThat(withInput(text(1, 3).strip(), () -> rig.follow(_ -> true, "-"))
                         .status())
                 .isZero();
         assertThat(rig.values()).isEqualTo(lines(1, 3));
@@ -683,7 +683,7 @@ class GrowingLogIT {
     void restartedFollowerLoadsTheRotationsThatItMissedButNoOlderOnes() {
         rig.append("app.log.3", text(90, 91));
         rig.append(LOG, "");
-        rig.follow(pause -> false, LOG);
+        rig.follow(_ -> false, LOG);
         rig.append(LOG, text(1, 2));
         rig.rename(LOG, "app.log.2");
         rig.gzip("app.log.2");
@@ -723,7 +723,7 @@ class GrowingLogIT {
     @Test
     @Nightly
     void followerOfAnUnknownMissingFileFails() {
-        assertThat(rig.follow(pause -> false, LOG).err()).endsWith("there is no such file.");
+        assertThat(rig.follow(_ -> false, LOG).err()).endsWith("there is no such file.");
     }
 
     private void loadAsRelease030(int stored) {

@@ -72,7 +72,7 @@ final class LoadAfterErasureIT {
     @Test
     void stoppedLoadDoesNotWriteAnErasedBatchAgain() {
         rig.append(FILE, rows(20, WHOLE_BATCH));
-        rig.load(request -> keys().size() < 3 ? Fate.FORWARD : Fate.FAIL_BEFORE, FILE, KEY);
+        rig.load(_ -> keys().size() < 3 ? Fate.FORWARD : Fate.FAIL_BEFORE, FILE, KEY);
         // With so many later producers, the partition forgets that of the stopped load.
         for (int i = 0; i <= IdleProducerStore.OFFLOAD_IDLE_ABOVE; i++) {
             rig.append(i + ".log", "2024-03-10 08:15:00 line " + i + "\n");

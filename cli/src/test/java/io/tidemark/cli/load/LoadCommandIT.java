@@ -224,7 +224,7 @@ class LoadCommandIT {
     @Test
     void withoutAServerTheMessageSaysHowToStartOne() throws IOException {
         String url;
-        try (UnreliableProxy closed = new UnreliableProxy("", n -> Fate.FAIL_BEFORE)) {
+        try (UnreliableProxy closed = new UnreliableProxy("", _ -> Fate.FAIL_BEFORE)) {
             url = closed.url();
         }
 
@@ -339,7 +339,7 @@ class LoadCommandIT {
         Path file = export(120, 3);
         api.createTopic("halted", Optional.of(3), SMALL_BATCHES);
         try (UnreliableProxy proxy = new UnreliableProxy(
-                SERVER.url().toString(), n -> values("halted", 0).isEmpty() ? Fate.FORWARD : Fate.FAIL_BEFORE)) {
+                SERVER.url().toString(), _ -> values("halted", 0).isEmpty() ? Fate.FORWARD : Fate.FAIL_BEFORE)) {
             CommandResult.of("load", "halted", file.toString(), KEEP, "--url", proxy.url());
         }
         assertThat(values("halted", 0)).hasSizeBetween(1, 39);

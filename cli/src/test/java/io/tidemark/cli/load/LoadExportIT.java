@@ -114,7 +114,7 @@ final class LoadExportIT {
         register(source, "payments", PAYMENT);
         write(("{'value':{'subject':'payments','data':" + PAID + "}}").repeat(3));
         export();
-        try (UnreliableProxy proxy = new UnreliableProxy(targetServer.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(targetServer.url().toString(), _ -> Fate.FORWARD)) {
             proxy.refuse(403, request -> request.contains("/schemas/"));
 
             CommandResult result =
@@ -517,7 +517,7 @@ final class LoadExportIT {
             InputSummary.Builder summary = new InputSummary.Builder();
             records.forEach(summary);
 
-            assertThat(new DoubledRecords(source.api(), topic, record -> record, false, stored -> false, 2)
+            assertThat(new DoubledRecords(source.api(), topic, record -> record, false, _ -> false, 2)
                             .find(
                                     sink -> records.forEach(record -> sink.accept(record.line(), record)),
                                     0,

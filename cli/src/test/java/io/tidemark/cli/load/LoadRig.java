@@ -131,7 +131,7 @@ final class LoadRig {
 
     /** Loads files. An argument that does not begin with a minus is the name of one. */
     CommandResult load(String... arguments) {
-        return run(server.toString(), pause -> true, arguments);
+        return run(server.toString(), _ -> true, arguments);
     }
 
     /** Loads a log as release 0.5.0 reads its JSON objects, an export with its aborted records, or joined files unchanged. */
@@ -143,13 +143,13 @@ final class LoadRig {
 
     /** Loads files through a proxy. If a request fails, all later ones do, as if the process had died there. */
     CommandResult load(IntFunction<Fate> fates, String... arguments) {
-        return run(fates, pause -> true, arguments);
+        return run(fates, _ -> true, arguments);
     }
 
     /** Loads files, and returns how many bytes the server has sent for that. */
     long bytesForLoad(String... arguments) throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(server.toString(), request -> Fate.FORWARD)) {
-            assertThat(run(proxy.url(), pause -> true, arguments).err()).isEmpty();
+        try (UnreliableProxy proxy = new UnreliableProxy(server.toString(), _ -> Fate.FORWARD)) {
+            assertThat(run(proxy.url(), _ -> true, arguments).err()).isEmpty();
             return proxy.answerBytes();
         }
     }

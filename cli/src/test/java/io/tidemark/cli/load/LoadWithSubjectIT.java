@@ -65,7 +65,7 @@ final class LoadWithSubjectIT {
     void interruptedLoadResumesWithItsSchemaAndTheNextFileGetsTheLatest() {
         int first = registerAvro(FIELDS);
         rig.append(FILE, lines(0, 300));
-        rig.load(request -> rig.records().isEmpty() ? Fate.FORWARD : Fate.FAIL_BEFORE, FILE, option);
+        rig.load(_ -> rig.records().isEmpty() ? Fate.FORWARD : Fate.FAIL_BEFORE, FILE, option);
         assertThat(rig.records().size()).isBetween(1, 299);
         int second = registerAvro(FIELDS + NOTE);
 

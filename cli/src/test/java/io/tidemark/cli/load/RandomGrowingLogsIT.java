@@ -90,7 +90,7 @@ class RandomGrowingLogsIT {
             write(unwritten.length);
             assertThat(rig.load(name).err()).isEmpty();
             for (int round = 0; round < ROUNDS; round++) {
-                IntStream.range(0, random.nextInt(5)).forEach(i -> change());
+                IntStream.range(0, random.nextInt(5)).forEach(_ -> change());
                 if (random.nextInt(3) == 0) {
                     rig.age();
                 }

@@ -108,7 +108,7 @@ final class DeliveryCommandsIT {
         run("subscriptions create older s" + option);
         run("queues create older older-q");
         run("groups seek older-g older --to earliest");
-        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             older.rewrite(text -> text.replaceAll("\"(validate_only|allow)\"", "\"$1_later\""));
 
             for (String line : List.of(
@@ -124,7 +124,7 @@ final class DeliveryCommandsIT {
     @Test
     void createNamesTheRetentionThatTheTopicHasGot() throws IOException {
         assertThat(run("topics create lasting").out()).endsWith("Its retention is forever.\n");
-        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             older.rewrite(text -> text.replace(
                     "\"topic_name\":",
                     "\"configs\":[{\"name\":\"retention.ms\",\"value\":\"604800000\"}],\"topic_name\":"));
@@ -193,7 +193,7 @@ final class DeliveryCommandsIT {
         run("subscriptions create once s" + option);
         List<String> starts = new CopyOnWriteArrayList<>();
         try (UnreliableProxy proxy = new UnreliableProxy(
-                SERVER.url().toString(), number -> starts.size() == 1 ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+                SERVER.url().toString(), _ -> starts.size() == 1 ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
             proxy.rewrite(text -> {
                 Optional.of(text).filter(url -> url.endsWith(":replay")).ifPresent(starts::add);
                 return text;
@@ -211,7 +211,7 @@ final class DeliveryCommandsIT {
         run("write taken tea");
         run("subscriptions create taken s" + option);
         AtomicInteger marks = new AtomicInteger();
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             proxy.rewriteAnswers(text -> text.contains("\"mark\":") && marks.incrementAndGet() > 1
                     ? text.replace("\"mark\":", "\"mark\":1").replace("ACTIVE", "DONE")
                     : text);

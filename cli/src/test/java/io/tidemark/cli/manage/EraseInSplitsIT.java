@@ -42,12 +42,12 @@ final class EraseInSplitsIT {
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     @AutoClose
-    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
 
     /** Each partition gets four records of each key. */
     EraseInSplitsIT() throws IOException {
         proxy.rewrite(EraseInSplitsIT::tiny);
-        failIf(0, request -> false);
+        failIf(0, _ -> false);
         direct("topics", "create", topic, "-p", "3", "cleanup.policy=compact,delete");
         try (Tidemark client = Tidemark.builder().url(SERVER.url().toString()).connect()) {
             Topic records = client.topic(topic);
@@ -164,7 +164,7 @@ final class EraseInSplitsIT {
                     .forEach(i ->
                             CommandResult.of("write", topic, "v".repeat(5_000), "-k42", "-p" + i % 2, "--url=" + url));
             log.damageBatch(new TopicPartition(new TopicName(topic), 1), 3);
-            try (UnreliableProxy small = new UnreliableProxy(url, request -> Fate.FORWARD)) {
+            try (UnreliableProxy small = new UnreliableProxy(url, _ -> Fate.FORWARD)) {
                 small.rewrite(EraseInSplitsIT::tiny);
                 small.refuse(0, request -> !requests.add(request));
 

@@ -160,7 +160,7 @@ class ManageCommandsIT {
         for (int partition = 0; partition < 6; partition++) {
             run("write wide tea --partition " + partition);
         }
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             Function<String, CommandResult> trim = time ->
                     CommandResult.of("topics", "trim", "wide", "--dry-run", "--before=" + time, "--url=" + proxy.url());
             CommandResult together = trim.apply("now");
@@ -292,7 +292,7 @@ class ManageCommandsIT {
             api.json(ApiCall.json("POST", "/transactions/backfill:end", producer.put("committed", true)));
         }
 
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             proxy.refuse(403, request -> request.contains("records:read"));
             CommandResult refused = CommandResult.of(
                     "topics", "trim", "backfill", "--before=2026-05-03T00:00Z", "--url=" + proxy.url());
@@ -327,7 +327,7 @@ class ManageCommandsIT {
         run("topics create unreadable");
         run("write unreadable v --time 2019-01-01T00:00Z");
         run("write unreadable v --time 2026-03-01T00:00Z");
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             proxy.refuse(403, request -> request.contains("records:read") || request.contains("histogram"));
 
             CommandResult trimmed = CommandResult.of(

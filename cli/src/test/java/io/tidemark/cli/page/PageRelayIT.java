@@ -24,7 +24,7 @@ class PageRelayIT {
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
     @AutoClose
-    private final UnreliableProxy gateway = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy gateway = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
 
     @AutoClose
     private final PageRelay relay = PageRelay.start(
@@ -89,14 +89,14 @@ class PageRelayIT {
 
     @Test
     void crashBehindTheGatewayBecomesAStatusThatThePageRepeats() throws IOException {
-        gateway.refuse(500, request -> true);
+        gateway.refuse(500, _ -> true);
 
         assertThat(send("GET " + TOPICS, OWN, "")).contains("HTTP/1.1 502");
     }
 
     @Test
     void denialOfTheGatewayGetsAdviceUnlessOnlyAServerHasTheRoute() throws IOException {
-        gateway.refuse(403, request -> true);
+        gateway.refuse(403, _ -> true);
 
         assertThat(send("GET " + TOPICS, OWN, "")).contains("HTTP/1.1 403", "permissions of your AWS credentials");
         assertThat(send("GET /v3/clusters/local/rights", OWN, "")).startsWith("HTTP/1.1 404");

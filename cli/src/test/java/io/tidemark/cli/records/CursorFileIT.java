@@ -185,7 +185,7 @@ class CursorFileIT {
     @ValueSource(strings = {"", "a line of another program\n"})
     void cursorFileThatCannotBeSavedTakesBackOnlyItsOwnUnsavedRecords(String other) throws IOException {
         Path obstacle = directory.resolve("orders.cursor.new");
-        try (UnreliableProxy proxy = new UnreliableProxy(export.url(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(export.url(), _ -> Fate.FORWARD)) {
             proxy.rewrite(text -> text.replaceAll("\"limit\":\\d+", "\"limit\":300"));
             proxy.refuse(403, request -> request.contains("page_token") && blockAfterFirstPage(obstacle, other));
 

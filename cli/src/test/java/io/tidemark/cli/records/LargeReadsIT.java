@@ -62,14 +62,14 @@ class LargeReadsIT {
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
     @AutoClose
-    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
 
     @TempDir
     Path directory;
 
     LargeReadsIT() throws IOException {
         proxy.rewrite(LargeReadsIT::tiny);
-        failIf(0, request -> false);
+        failIf(0, _ -> false);
     }
 
     private static String tiny(String text) {
@@ -294,7 +294,7 @@ class LargeReadsIT {
         AtomicInteger splits = new AtomicInteger();
         failIf(403, request -> request.contains("max_bytes") && splits.incrementAndGet() > 12);
         CommandResult first = resume("resumed", "--format=csv");
-        failIf(0, request -> false);
+        failIf(0, _ -> false);
 
         CommandResult second = resume("resumed", "--format=csv", "--limit=20");
         write(topic, RECORDS + 1);

@@ -68,7 +68,7 @@ class RandomExportsIT {
     @Test
     void eachRunEndsWithAWholeFileOrWithAnError() throws InterruptedException {
         SeededTestRunner.forEach(25, 300, seed -> {
-            try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
                 new Story(seed, proxy).play();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -111,12 +111,12 @@ class RandomExportsIT {
             create();
             for (int run = 0; run < RUNS; run++) {
                 AtomicInteger requests = new AtomicInteger(random.nextInt(3) == 0 ? random.nextInt(8) : 1_000_000);
-                proxy.refuse(403, request -> requests.getAndDecrement() <= 0);
+                proxy.refuse(403, _ -> requests.getAndDecrement() <= 0);
                 int recordBytes = format == Format.VALUE ? 7 : format == Format.CSV ? 45 : 190;
                 run(random.nextBoolean() ? random.nextInt(400 * recordBytes) : Long.MAX_VALUE);
                 change();
             }
-            proxy.refuse(403, request -> false);
+            proxy.refuse(403, _ -> false);
             run(Long.MAX_VALUE);
             assertThat(run(Long.MAX_VALUE)).isEqualTo(isOtherTopic ? 1 : 0);
             command("delete", "--yes");
@@ -197,7 +197,7 @@ class RandomExportsIT {
             starts.clear();
             ends.clear();
             excused.clear();
-            IntStream.range(0, partitions).forEach(any -> fillNewPartition());
+            IntStream.range(0, partitions).forEach(_ -> fillNewPartition());
         }
 
         private void fillNewPartition() {

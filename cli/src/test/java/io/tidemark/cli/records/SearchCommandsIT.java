@@ -171,7 +171,7 @@ class SearchCommandsIT {
                 "order=1234 or sise=1", "Did you mean size?",
                 "order=1234 or size>1", "left out",
                 "size!=5", "such as \"n/a\"");
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             List<String> searches = new CopyOnWriteArrayList<>();
             proxy.refuse(500, request -> request.contains("filters") && !searches.add(request));
             hints.forEach((where, hint) -> {
@@ -286,7 +286,7 @@ class SearchCommandsIT {
         String producer =
                 post("producers", "{'transactional_id':'held'}").toString().replaceAll("[{}]", "");
         post("topics/held/records", "{'transactional_id':'held','base_sequence':0,'partition_id':0," + producer + "}");
-        IntStream.range(0, 2).forEach(i -> post("topics/held/records", "{'value':{'type':'STRING','data':'refund'}}"));
+        IntStream.range(0, 2).forEach(_ -> post("topics/held/records", "{'value':{'type':'STRING','data':'refund'}}"));
 
         for (String line : List.of(
                 "read held --grep=refund",
@@ -314,7 +314,7 @@ class SearchCommandsIT {
 
     @Test
     void answerThatMeetsEachConditionCostsNoFurtherRequest() throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             CommandResult.of("read", "rows", "--url=" + proxy.url());
             int requests = proxy.requests();
 
@@ -530,7 +530,7 @@ class SearchCommandsIT {
                 new ByteArraySerializer(),
                 new ByteArraySerializer())) {
             IntStream.range(0, 90)
-                    .mapToObj(i -> producer.send(new ProducerRecord<>("bulk", new byte[1_000_000])))
+                    .mapToObj(_ -> producer.send(new ProducerRecord<>("bulk", new byte[1_000_000])))
                     .forEach(sent -> assertThat(sent).succeedsWithin(ConditionWaiter.PATIENCE));
         }
 

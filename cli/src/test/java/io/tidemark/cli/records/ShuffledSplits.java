@@ -111,7 +111,7 @@ final class ShuffledSplits {
     Page firstDespiteDamage(String target) {
         try {
             return send(target + "&limit=3");
-        } catch (Refusal e) {
+        } catch (Refusal _) {
             return new Page(new ReadProgress() {}, List.of(), 0);
         }
     }

@@ -280,7 +280,7 @@ class StatsCommandIT {
     void deletionUnderTheSplitsFailsTheCommandWithTheExactNumber() throws IOException {
         createMany("trimmed");
         AtomicBoolean isTrimmed = new AtomicBoolean();
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), number -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             proxy.refuse(0, request -> {
                 if (request.contains("split_bytes") && !isTrimmed.getAndSet(true)) {
                     CLIENT.request(

@@ -42,7 +42,7 @@ final class TailCommandIT {
             Tidemark.builder().url(SERVER.url().toString()).connect();
 
     @AutoClose
-    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
 
     private record Written(int partition, int second, String value) {}
 

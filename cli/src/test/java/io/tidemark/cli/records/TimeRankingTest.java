@@ -38,7 +38,7 @@ class TimeRankingTest {
             write(
                     random.nextInt(seed % 10 == 0 ? 3_000 : 80),
                     1 + random.nextInt(3),
-                    offset -> first + random.nextInt(times));
+                    _ -> first + random.nextInt(times));
             int limit = 1 + random.nextInt(60);
 
             List<ReadRecord> printed = print(order, limit, seed % 4 < 2 ? 2_000 : Long.MAX_VALUE);

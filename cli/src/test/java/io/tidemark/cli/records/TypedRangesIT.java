@@ -95,7 +95,7 @@ class TypedRangesIT {
         states --newest -n 2                                  | 2 30     | 1
         """)
     void limitTakesTheFirstOrNewestRecordsByTimestamp(String words, String values, int requests) throws IOException {
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             AtomicInteger reads = new AtomicInteger();
             proxy.refuse(500, request -> request.contains("/records") && reads.incrementAndGet() < 0);
 

@@ -42,7 +42,7 @@ final class WriteCommandIT {
     void requestHasAtMost2000LinesAnd500Kilobytes(int lines, int length) throws IOException {
         String topic = "lines-" + lines;
         api.createTopic(topic, Optional.of(1), Map.of());
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD)) {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
             CommandResult result = write(("x".repeat(length) + "\n").repeat(lines), topic, "--url=" + proxy.url());
 
             assertThat(result.out()).startsWith("Wrote " + lines + " records");
@@ -74,7 +74,7 @@ final class WriteCommandIT {
 
     @Test
     void countIsExactIfNoAttemptHasReachedAServer() throws IOException {
-        UnreliableProxy closed = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD);
+        UnreliableProxy closed = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD);
         closed.close();
         String url = "--url=" + closed.url() + "/v3/clusters/local";
 
@@ -94,7 +94,7 @@ final class WriteCommandIT {
         String topic = "lost-" + lines;
         api.createTopic(topic, Optional.of(1), Map.of());
         try (UnreliableProxy proxy = losingFrom(lost)) {
-            proxy.refuse(403, any -> proxy.requests() == lost);
+            proxy.refuse(403, _ -> proxy.requests() == lost);
 
             CommandResult result = write("x\n".repeat(lines), topic, argument, "--url=" + proxy.url());
 

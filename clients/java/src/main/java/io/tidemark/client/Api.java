@@ -120,7 +120,7 @@ final class Api implements Cluster {
     public JsonNode parse(byte[] json) {
         try {
             return Json.MAPPER.readTree(json);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw strangeAnswer();
         }
     }
@@ -189,7 +189,7 @@ final class Api implements Cluster {
             // Of the reports of a write, the first stands for all.
             JsonNode first = Page.JSON.readTree(response.body());
             error = first.has("failures") ? first.path("failures").path(0) : first;
-        } catch (IOException e) {
+        } catch (IOException _) {
             error = MissingNode.getInstance();
         }
         String message =

@@ -54,7 +54,7 @@ record Cursor(
             }
             saved.path("seen")
                     .forEachEntry((partition, offset) -> seen.put(Integer.valueOf(partition), offset.asLong()));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             saved = Json.object();
         }
         if (!(saved.path("query") instanceof ObjectNode query) || !saved.has("token")) {
@@ -100,7 +100,7 @@ record Cursor(
     static JsonNode decode(String text) {
         try {
             return Json.MAPPER.readTree(Base64.getUrlDecoder().decode(text.strip()));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return Json.object();
         }
     }

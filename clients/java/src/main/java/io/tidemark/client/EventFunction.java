@@ -58,7 +58,7 @@ record EventFunction(RecordHandler handler, Form form, boolean rejects)
     static Map<String, Object> eventOf(List<TopicRecord> records) {
         Map<String, List<Map<String, Object>>> sources = new LinkedHashMap<>();
         for (TopicRecord record : records) {
-            sources.computeIfAbsent(record.topic() + "-" + record.partition(), any -> new ArrayList<>())
+            sources.computeIfAbsent(record.topic() + "-" + record.partition(), _ -> new ArrayList<>())
                     .add(asInAnEvent(record));
         }
         return Map.of("eventSource", "SelfManagedKafka", "bootstrapServers", "local", "records", sources);

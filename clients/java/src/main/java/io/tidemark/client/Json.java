@@ -69,7 +69,7 @@ final class Json {
         ObjectReader strict = MAPPER.reader().without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
         try {
             return strict.treeToValue(node, type);
-        } catch (MismatchedInputException e) {
+        } catch (MismatchedInputException _) {
             var _ = strict.treeToValue(withWholeNumbers(node), type);
             return MAPPER.treeToValue(node, type);
         }

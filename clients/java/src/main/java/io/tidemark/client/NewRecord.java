@@ -155,7 +155,7 @@ public final class NewRecord {
         if (given instanceof Read read) {
             return subject.isPresent() || read.isChanged().getAsBoolean()
                     ? part(read.shown().get(), form, subject)
-                    : binary(read.stored(), bytes -> read.isText());
+                    : binary(read.stored(), _ -> read.isText());
         }
         Object data = Values.unwrapped(given);
         if (data != null && subject.isPresent()) {

@@ -110,7 +110,7 @@ final class Pages {
     void pause(Duration time) {
         try {
             var _ = closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

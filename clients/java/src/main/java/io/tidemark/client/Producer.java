@@ -122,7 +122,7 @@ public final class Producer implements AutoCloseable {
                 if (connections.test(producer.writer.api())) {
                     producer.flush();
                 }
-            } catch (WriteException e) {
+            } catch (WriteException _) {
                 // The producer has logged it.
             }
         }
@@ -158,7 +158,7 @@ public final class Producer implements AutoCloseable {
                 nanos = due.awaitNanos(nanos);
             }
             return writer.take(waiting);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // Only the wait ends. The records must still be sent.
             return writer.take(waiting);
         } finally {

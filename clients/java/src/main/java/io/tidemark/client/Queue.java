@@ -122,7 +122,7 @@ public final class Queue {
                     .join();
         } while (!hasEnded && !isExitCalled());
         // Handlers may have given it records whose input is acknowledged.
-        Producer.flushAll(any -> true);
+        Producer.flushAll(_ -> true);
     }
 
     private static boolean isExitCalled() {
@@ -135,7 +135,7 @@ public final class Queue {
     private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The hook runs already, and ends now.
         }
     }

@@ -93,7 +93,7 @@ final class Settings {
         String text = value.strip().replaceAll("\\s*,\\s*", ",");
         try {
             return text.matches("(?i)true|false") ? Boolean.valueOf(text) : Double.valueOf(text);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return text;
         }
     }

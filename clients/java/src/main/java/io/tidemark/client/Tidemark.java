@@ -231,7 +231,7 @@ public final class Tidemark implements AutoCloseable {
         private static SSLContext trusting(Path file) {
             try (InputStream pem = Files.newInputStream(file)) {
                 return Trust.only(CertificateFactory.getInstance("X.509").generateCertificates(pem));
-            } catch (IOException | CertificateException e) {
+            } catch (IOException | CertificateException _) {
                 throw new TidemarkException(
                         "The file " + file + " cannot be read as certificates. Correct TIDEMARK_CA.");
             }

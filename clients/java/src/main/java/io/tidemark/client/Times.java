@@ -130,7 +130,7 @@ final class Times {
                                     + Objects.requireNonNullElse(parts.group(4), "00"))
                             .toInstant())
                     : Optional.empty();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }

@@ -159,7 +159,7 @@ public final class Topic {
         try {
             api.get(path, TopicData.class);
             return true;
-        } catch (TidemarkException e) {
+        } catch (TidemarkException _) {
             return false;
         }
     }

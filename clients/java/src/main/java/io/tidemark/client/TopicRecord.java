@@ -246,7 +246,7 @@ public final class TopicRecord {
     private static Optional<JsonNode> parse(String text) {
         try {
             return Optional.of(Json.MAPPER.readTree(text)).filter(json -> !json.isMissingNode());
-        } catch (JsonProcessingException | NumberFormatException e) {
+        } catch (JsonProcessingException | NumberFormatException _) {
             return Optional.empty();
         }
     }

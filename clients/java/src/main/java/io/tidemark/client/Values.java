@@ -39,10 +39,10 @@ final class Values {
             return LIKE_JSON.matcher(text.strip()).matches()
                     && (isText || Json.text(data).startsWith("\""))
                     && Json.MAPPER.readTree(text) != null;
-        } catch (StreamConstraintsException | NumberFormatException e) {
+        } catch (StreamConstraintsException | NumberFormatException _) {
             // The parsers of other languages have other limits.
             return true;
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             return false;
         }
     }

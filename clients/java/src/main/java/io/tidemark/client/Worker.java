@@ -180,7 +180,7 @@ final class Worker {
                     next = outcomes.poll()) {
                 next.ifPresent(this::note);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // The flag is set again at the end. Before that, it would end the retries of the last acknowledgements.
             wasInterrupted = true;
         }

@@ -21,7 +21,7 @@ final class ConditionsTest {
     @Test
     void writeGoesOnAfterAnUnfinishedCheck() {
         Records history = history(5, "");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
         api.answer(409, UNFINISHED);
         api.answer(207, STORED);
 
@@ -37,14 +37,14 @@ final class ConditionsTest {
     void latestLoopMustEndAndFirstLoopGivesTheOffsets() {
         Records history = history(5, "");
         Topic guarded = api.topic.unlessChanged(history);
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
         history(7, "");
         assertThat(history.iterator().next().offset()).isEqualTo(2);
 
         assertThatThrownBy(() -> guarded.write("v", "k")).hasMessageContaining("has not reached its end");
 
         history(8, "");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
         api.answer(207, STORED);
         guarded.write("v", "k");
         assertThat(api.last().at("/condition/end_offsets/0/offset").asLong()).isEqualTo(5);
@@ -54,14 +54,14 @@ final class ConditionsTest {
     @CsvSource({"20700, 9", "41200, 9", "40902, 9", "41602, 9", "40301, 5", "50000, 5"})
     void onlyALoopAfterASuccessOrAFailedConditionGivesNewOffsets(int code, long lastOffset) {
         Records history = history(5, "");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
         history(7, "");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
 
         assertThat(offsetOfWrite(history, code)).isEqualTo(5);
         assertThat(offsetOfWrite(history, code)).isEqualTo(5);
         history(9, "");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
         assertThat(offsetOfWrite(history, code)).isEqualTo(lastOffset);
     }
 
@@ -121,7 +121,7 @@ final class ConditionsTest {
     @Test
     void readThatHasLostRecordsVouchesForNothing() {
         Records history = history(5, "'lost':[{'partition_id':0,'from_offset':0,'to_offset':2}],");
-        history.forEach(record -> {});
+        history.forEach(_ -> {});
 
         assertThatThrownBy(() -> api.topic.unlessChanged(history).write("v", "k"))
                 .hasMessageContaining("has lost records");
@@ -137,7 +137,7 @@ final class ConditionsTest {
         api.page(
                 "'next','caught_up':true,'topic_id':'id'," + others + ends,
                 ScriptedApi.fields(2, "'v'", "'key':{'type':'STRING','data':'k'}"));
-        return api.topic.read(Query.all().key("k").onLost(lost -> {}));
+        return api.topic.read(Query.all().key("k").onLost(_ -> {}));
     }
 
     private List<String> conditions() {

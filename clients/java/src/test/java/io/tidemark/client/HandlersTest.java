@@ -38,7 +38,7 @@ final class HandlersTest {
             }
         };
 
-        queue.workAsync(record ->
+        queue.workAsync(_ ->
                 CompletableFuture.runAsync(work, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)));
 
         assertThat(acknowledged()).filteredOn(each -> !each.equals("RENEW")).containsExactly(type);
@@ -51,7 +51,7 @@ final class HandlersTest {
         TopicRecord record = TopicRecord.of("");
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> Handlers.awaiting(any -> never).handle(record))
+        assertThatThrownBy(() -> Handlers.awaiting(_ -> never).handle(record))
                 .isInstanceOf(InterruptedException.class);
         assertThat(never).isCancelled();
     }
@@ -81,7 +81,7 @@ final class HandlersTest {
 
     @Test
     void rejectionNeedsItsOption() {
-        RecordHandler reject = record -> {
+        RecordHandler reject = _ -> {
             throw new RejectException("no such item");
         };
 
@@ -99,7 +99,7 @@ final class HandlersTest {
         Queue queue = api.topic.queue("q").maxWait(Duration.ofSeconds(20));
         api.hanging.thenRun(queue::stop);
 
-        queue.work(record -> {});
+        queue.work(_ -> {});
 
         assertThat(api.requests)
                 .map(request -> request.path().replaceAll(".*:", ""))
@@ -115,7 +115,7 @@ final class HandlersTest {
             api.answer(200, "{'data':[],'retry_after_ms':50}");
         }
         Queue queue = api.topic.queue("q").handlerTimeout(Duration.ofMillis(50));
-        CompletableFuture<Void> working = CompletableFuture.runAsync(() -> queue.work(record -> {
+        CompletableFuture<Void> working = CompletableFuture.runAsync(() -> queue.work(_ -> {
             while (!Thread.currentThread().isInterrupted()) {
                 LockSupport.park();
             }

@@ -68,14 +68,14 @@ class BackgroundHandlersTest {
     private final List<String> metricLines = new ArrayList<>();
     private final HandlerDependencies service = TestDependencies.of(tidemark, "test", clock)
             .with(new SubscriberInvocationConfig(
-                    function -> Optional.empty(),
+                    _ -> Optional.empty(),
                     10,
-                    (function, records) -> {
+                    (_, records) -> {
                         delivered.addAll(records);
                         return new Response.Handled();
                     },
                     started::add,
-                    queue -> {}));
+                    _ -> {}));
     private final DeliveryTriggerHandler wake = new DeliveryTriggerHandler(service);
     private final SubscriptionDeliveryHandler deliver = new SubscriptionDeliveryHandler(service);
     private final Topic topic = subscribedTopicWithOneRecord();
@@ -199,7 +199,7 @@ class BackgroundHandlersTest {
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
         return TestDependencies.of(tidemark, "test", clock, runner, Duration.ZERO)
                 .with(new SubscriberInvocationConfig(
-                        any -> Optional.empty(), 10, (name, records) -> response, lost -> {}, queue -> {}));
+                        _ -> Optional.empty(), 10, (_, _) -> response, _ -> {}, _ -> {}));
     }
 
     /** Returns the values that CloudWatch would take from the log for this metric. */

@@ -74,7 +74,7 @@ class InvocationLoggerTest {
 
     @Test
     void functionNameIsTheOnlyMetricDimensionByDefault() {
-        invocations(Map.of()).run("fetch", LambdaCalls.of(FixedLambdaContext.with(Duration.ofSeconds(25))), call -> "");
+        invocations(Map.of()).run("fetch", LambdaCalls.of(FixedLambdaContext.with(Duration.ofSeconds(25))), _ -> "");
 
         assertThat(last().at("/_aws/CloudWatchMetrics/0/Dimensions"))
                 .isEqualTo(StrictJsonMapper.read("[[\"FunctionName\"]]"));
@@ -99,7 +99,7 @@ class InvocationLoggerTest {
         ExecutorService threads = Executors.newFixedThreadPool(8);
         try {
             for (int i = 1; i <= 20; i++) {
-                run(call -> assertThat(ParallelTaskRunner.map(
+                run(_ -> assertThat(ParallelTaskRunner.map(
                                 threads,
                                 IntStream.range(0, 50).boxed().toList(),
                                 each -> items.get(new ItemKey("p" + each, "s"))))
@@ -114,7 +114,7 @@ class InvocationLoggerTest {
     @Test
     void failedConditionalWriteCountsAsConflictAndUsesWriteUnits() {
         ItemKey key = new ItemKey("p", "s");
-        run(call -> {
+        run(_ -> {
             items.put(key, Item.EMPTY, List.of(ItemFormatVersion.absentCondition()));
             items.put(key, Item.EMPTY, List.of(ItemFormatVersion.currentCondition()));
         });
@@ -124,13 +124,13 @@ class InvocationLoggerTest {
 
     @Test
     void firstInvocationAfterStartOrSnapshotRestoreIsAColdStart() {
-        run(call -> {});
-        run(call -> {});
+        run(_ -> {});
+        run(_ -> {});
         assertThat(last().path("cold_start").booleanValue()).isFalse();
         assertThat(last().has("ColdStarts")).isFalse();
 
         invocations.restored();
-        run(call -> {});
+        run(_ -> {});
         assertThat(last().path("ColdStarts").intValue()).isOne();
     }
 
@@ -143,7 +143,7 @@ class InvocationLoggerTest {
     @Test
     void failedInvocationPrintsMetrics() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> run(call -> {
+                .isThrownBy(() -> run(_ -> {
                     throw new IllegalStateException("broken");
                 }));
         assertThat(last().path("Requests").intValue()).isOne();

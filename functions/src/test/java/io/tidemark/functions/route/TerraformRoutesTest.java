@@ -25,7 +25,7 @@ class TerraformRoutesTest {
                                 // Paths that differ only in a suffix such as :pause share one API Gateway route.
                                 route -> route.method() + route.path().deployed(),
                                 TerraformRoutesTest::described,
-                                (first, sameRoute) -> first))
+                                (first, _) -> first))
                         .values());
     }
 

@@ -34,7 +34,7 @@ class Arm64Check {
     void eachCodecIsWrittenMergedLookedUpAndSearchedWithNativeLibraries() throws IOException, InterruptedException {
         DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"));
         try (SampleDeployment sample = new SampleDeployment()) {
-            CODECS.forEach(codec -> sample.fill(codec, codec, FIRST_ORDERS / 3, batch -> 3));
+            CODECS.forEach(codec -> sample.fill(codec, codec, FIRST_ORDERS / 3, _ -> 3));
 
             // The warm-up of this function is too slow on an emulated processor.
             try (PackagedFunction produce =

@@ -114,14 +114,14 @@ public final class FunctionBenchmark {
     }
 
     private Topic newTopic(int batches, int records) {
-        return sample.fill("t" + topics++, batches, batch -> records);
+        return sample.fill("t" + topics++, batches, _ -> records);
     }
 
     /** Returns the path of a topic that is merged, and has a key index. */
     private String merged(int megabytes) {
         String name = "merged" + megabytes;
         if (mergedTopics.add(name)) {
-            sample.fill(name, megabytes * BATCHES_OF_MB, batch -> BATCH_RECORDS);
+            sample.fill(name, megabytes * BATCHES_OF_MB, _ -> BATCH_RECORDS);
             sample.configure(name, "tidemark.key.index", "true");
             assertThat(sample.maintain(name).done())
                     .containsKeys(MaintenanceStepName.MERGE, MaintenanceStepName.INDEX_KEYS);
@@ -133,7 +133,7 @@ public final class FunctionBenchmark {
     private String merged(int megabytes, String codec) {
         String name = codec + megabytes;
         if (mergedTopics.add(name)) {
-            sample.fill(name, codec, megabytes * BATCHES_OF_MB, batch -> BATCH_RECORDS);
+            sample.fill(name, codec, megabytes * BATCHES_OF_MB, _ -> BATCH_RECORDS);
             assertThat(sample.maintain(name).done()).containsKey(MaintenanceStepName.MERGE);
         }
         return TOPICS + name;
@@ -284,7 +284,7 @@ public final class FunctionBenchmark {
             measure(
                     "later " + row,
                     SMALL_REQUESTS,
-                    () -> IntStream.range(0, SMALL_REQUESTS).forEach(i -> request.run()));
+                    () -> IntStream.range(0, SMALL_REQUESTS).forEach(_ -> request.run()));
         }
 
         private void readLarge(String row, String query, String type, int records) {

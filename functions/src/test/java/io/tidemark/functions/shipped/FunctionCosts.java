@@ -43,8 +43,8 @@ final class FunctionCosts {
 
     void add(String row, int packageIndex, Cost cost) {
         System.err.println(row + ", package " + (packageIndex + 1) + ": " + cost);
-        rows.computeIfAbsent(row, any -> new TreeMap<>())
-                .computeIfAbsent(packageIndex, any -> new ArrayList<>())
+        rows.computeIfAbsent(row, _ -> new TreeMap<>())
+                .computeIfAbsent(packageIndex, _ -> new ArrayList<>())
                 .add(cost);
     }
 

@@ -500,7 +500,7 @@ final class IamActionCollector {
     }
 
     private void recordActions(String function) {
-        actions.computeIfAbsent(function, any -> new HashSet<>()).addAll(IamActionInterceptor.take());
+        actions.computeIfAbsent(function, _ -> new HashSet<>()).addAll(IamActionInterceptor.take());
     }
 
     private void checkCoverage() {
@@ -523,7 +523,7 @@ final class IamActionCollector {
      */
     private HandlerDependencies service() {
         Clock clock = Clock.offset(Clock.systemUTC(), age);
-        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, Runnable::run);
+        RuntimeEnvironment environment = new RuntimeEnvironment(clock, new SecureRandom(), _ -> {}, Runnable::run);
         ItemStore items = new ForwardingItemStore(stores.items()) {
             @Override
             public Instant now(Clock processClock) {
@@ -532,7 +532,7 @@ final class IamActionCollector {
         };
         return TestDependencies.of(new TestProcess(stores.objects(), items, environment), "roles", clock)
                 .with(new SubscriberInvocationConfig(
-                        function -> Optional.empty(),
+                        _ -> Optional.empty(),
                         100,
                         IamActionCollector::response,
                         started::add,

@@ -94,7 +94,7 @@ final class LambdaRuntimeApi implements AutoCloseable {
                 ready.complete(answer);
             }
             exchange.sendResponseHeaders(202, -1);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             throw new UncheckedIOException(new IOException(e));

@@ -38,7 +38,7 @@ class NativeCipherIT {
         DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"));
         boolean isBroken = breakJars(shipped, library);
         try (SampleDeployment sample = new SampleDeployment()) {
-            sample.fill("orders", 1, batch -> 200);
+            sample.fill("orders", 1, _ -> 200);
             Map<String, String> variables = sample.environment("fetch");
             variables.merge("JAVA_TOOL_OPTIONS", " -Djava.io.tmpdir=" + temporary, String::concat);
             variables.put("TIDEMARK_NATIVE_CIPHER", library == Library.TURNED_OFF ? "false" : "");

@@ -201,7 +201,7 @@ final class PackagedFunction implements AutoCloseable {
                 process.destroyForcibly().waitFor();
             }
             reader.join(Duration.ofSeconds(10).toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         api.close();

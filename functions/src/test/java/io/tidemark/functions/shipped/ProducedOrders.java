@@ -48,7 +48,7 @@ public final class ProducedOrders {
             for (int n = 0; n < orders.records(); n++) {
                 var _ = producer.send(
                         new ProducerRecord<>(orders.topic(), 0, SampleDeployment.START_MS + n, null, order(n, random)),
-                        (position, failure) -> written.addAndGet(failure == null ? 1 : 0));
+                        (_, failure) -> written.addAndGet(failure == null ? 1 : 0));
                 if (orders.hasSmallBatches() && List.of(2, 6, 11).contains(n % 12)) {
                     producer.flush();
                 }

@@ -129,7 +129,7 @@ final class SampleDeployment implements AutoCloseable {
                             new LogCopy.Stores(source.objects(), source.items(), ""),
                             new LogCopy.Stores(stores.objects(), stores.items(), settings.bucket()),
                             ProductionRuntimeEnvironment.create(),
-                            (step, total) -> done -> {})
+                            (_, _) -> _ -> {})
                     .run(false, _ -> {});
         }
     }

@@ -99,7 +99,7 @@ final class GlueTables implements TableCatalog, AutoCloseable {
             if (isOurs) {
                 glue.deleteTable(request -> request.databaseName(database).name(name));
             }
-        } catch (EntityNotFoundException e) {
+        } catch (EntityNotFoundException _) {
             // It was never created, or an earlier run has removed it.
         }
     }

@@ -21,8 +21,8 @@ public final class AwsCalls implements ExecutionInterceptor {
             "DeleteObjects", "DeleteObject",
             "ListObjectsV2", "ListBucket");
 
-    static volatile Consumer<Call> beforeRequest = call -> {};
-    static volatile Consumer<Call> afterReply = call -> {};
+    static volatile Consumer<Call> beforeRequest = _ -> {};
+    static volatile Consumer<Call> afterReply = _ -> {};
 
     /**
      * @param action the IAM action, such as {@code s3:GetObject}
@@ -31,8 +31,8 @@ public final class AwsCalls implements ExecutionInterceptor {
     record Call(String action, String scope) {}
 
     static void reset() {
-        beforeRequest = call -> {};
-        afterReply = call -> {};
+        beforeRequest = _ -> {};
+        afterReply = _ -> {};
     }
 
     @Override

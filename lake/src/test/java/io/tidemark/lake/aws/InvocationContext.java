@@ -11,7 +11,7 @@ final class InvocationContext {
         return (Context) Proxy.newProxyInstance(
                 Context.class.getClassLoader(),
                 new Class<?>[] {Context.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
+                (_, method, _) -> switch (method.getName()) {
                     case "getRemainingTimeInMillis" -> 300_000;
                     case "getAwsRequestId" -> "request-1";
                     default -> throw new UnsupportedOperationException(method.getName());

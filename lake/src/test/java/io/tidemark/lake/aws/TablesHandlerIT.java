@@ -92,7 +92,7 @@ final class TablesHandlerIT {
     private final TestProcess log = new TestProcess(
             stores.objects(),
             stores.items(),
-            new RuntimeEnvironment(Clock.systemUTC(), new SecureRandom(), time -> {}, Runnable::run));
+            new RuntimeEnvironment(Clock.systemUTC(), new SecureRandom(), _ -> {}, Runnable::run));
 
     @BeforeEach
     void createDatabaseAndTopic() {
@@ -347,7 +347,7 @@ final class TablesHandlerIT {
     private void assertExact() {
         List<Object> copied = new ArrayList<>();
         try (GlueTables catalog = new GlueTables(settings, database)) {
-            Table table = new BaseTable(catalog.open("orders"), "orders", report -> {});
+            Table table = new BaseTable(catalog.open("orders"), "orders", _ -> {});
             try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
                 for (FileScanTask task : tasks) {
                     try (CloseableIterable<Record> rows = Parquet.read(

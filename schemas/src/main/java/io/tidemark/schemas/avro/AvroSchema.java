@@ -48,7 +48,7 @@ public final class AvroSchema implements ParsedSchema {
         } catch (RuntimeException e) {
             // Avro reports bad input with many kinds of exceptions, among them NullPointerException.
             throw SchemaException.badSchema(Objects.toString(e.getMessage(), "Avro cannot parse it."));
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             // Among records that use each other, the parser can find a longer way than AvroSize has taken.
             throw SchemaLimits.tooDeep();
         }
@@ -102,7 +102,7 @@ public final class AvroSchema implements ParsedSchema {
         try {
             var _ = Double.parseDouble(text);
             return true;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return false;
         }
     }

@@ -45,12 +45,12 @@ public final class JsonText {
                 throw SchemaException.badSchema("it is empty.");
             }
             return value;
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             throw SchemaError.TOO_LARGE.exception("The schema is nested more than " + SchemaLimits.MAX_DEPTH
                     + " levels deep, or has a very long number or name.");
         } catch (JsonProcessingException e) {
             throw SchemaException.badSchema("it is not JSON" + position(e) + ": " + words(e));
-        } catch (NumberFormatException | ArithmeticException e) {
+        } catch (NumberFormatException | ArithmeticException _) {
             throw SchemaException.badSchema("the exponent of a number is too large.");
         }
     }
@@ -93,7 +93,7 @@ public final class JsonText {
     private static BigDecimal withoutTrailingZeros(BigDecimal number) {
         try {
             return number.stripTrailingZeros();
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             throw SchemaException.badSchema("the exponent of a number is too large.");
         }
     }

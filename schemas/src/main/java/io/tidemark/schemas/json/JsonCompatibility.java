@@ -56,7 +56,7 @@ final class JsonCompatibility {
         try {
             Values written = Values.ANY.and(List.of(new Part(writer, writer.root())), check.budget);
             return check.compare(written, new Part(reader, reader.root()), SchemaPath.ROOT);
-        } catch (ComparisonBudget.Exhausted e) {
+        } catch (ComparisonBudget.Exhausted _) {
             return Conflicts.tooComplex();
         }
     }

@@ -67,7 +67,7 @@ final class PropertySchemas {
         try {
             return Optional.of(
                     Pattern.compile(PatternSyntax.toRe2(pattern)).matcher(name).find());
-        } catch (PatternSyntaxException e) {
+        } catch (PatternSyntaxException _) {
             return Optional.empty();
         }
     }

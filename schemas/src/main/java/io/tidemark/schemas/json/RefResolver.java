@@ -164,7 +164,7 @@ final class RefResolver {
             URI absolute = base.resolve(new URI(withoutFragment(address)));
             SchemaLimits.checkName(absolute.toString());
             return Optional.of(absolute);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }
@@ -180,7 +180,7 @@ final class RefResolver {
     private static String decoded(String fragment) {
         try {
             return URLDecoder.decode(fragment.replace("+", "%2B"), UTF_8);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return fragment;
         }
     }

@@ -36,7 +36,7 @@ final class UnevaluatedProperties {
 
     /** Returns a schema that demands at least what the keyword does; empty if it demands nothing. */
     Optional<Part> ofReader(Part object) {
-        return ofReaders.computeIfAbsent(object, any -> rewrite(object, /* withBranches= */ false));
+        return ofReaders.computeIfAbsent(object, _ -> rewrite(object, /* withBranches= */ false));
     }
 
     /** Returns a schema that demands at most what the keyword does; empty if that is nothing. */
@@ -44,7 +44,7 @@ final class UnevaluatedProperties {
         boolean applies =
                 object.has(KEYWORD) && !object.document().draftOf(object.node()).ignoresKeywordsBesideRef();
         return applies
-                ? ofWriters.computeIfAbsent(object, any -> rewrite(object, /* withBranches= */ true))
+                ? ofWriters.computeIfAbsent(object, _ -> rewrite(object, /* withBranches= */ true))
                 : Optional.empty();
     }
 

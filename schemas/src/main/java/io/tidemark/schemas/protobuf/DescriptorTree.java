@@ -34,7 +34,7 @@ final class DescriptorTree {
         input.setRecursionLimit(RECURSION_LIMIT);
         try {
             return FileDescriptorProto.parseFrom(input, options);
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw SchemaException.badSchema("it is neither the text of a .proto file nor a descriptor in base64.");
         }
     }

@@ -59,7 +59,7 @@ record OptionInterpreter(ExtensionRegistry extensions, boolean isLastPass) {
             Message.Builder single = options.newBuilderForType();
             TextFormat.merge(text, extensions, single);
             return Optional.of(single.build());
-        } catch (TextFormat.ParseException | UninitializedMessageException e) {
+        } catch (TextFormat.ParseException | UninitializedMessageException _) {
             if (isLastPass && path.stream().noneMatch(FieldDescriptor::isExtension)) {
                 throw SchemaException.badSchema("at " + (scope.isEmpty() ? "the file" : scope) + ": the option "
                         + OptionText.name(option) + " cannot have the value " + OptionText.value(option) + ".");

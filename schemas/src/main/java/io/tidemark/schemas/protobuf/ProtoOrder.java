@@ -32,7 +32,7 @@ final class ProtoOrder {
 
     /** Returns a descriptor that is only good for comparing. */
     static FileDescriptorProto sorted(FileDescriptorProto file) {
-        return DescriptorTree.changeEach(file, (element, fullName) -> {
+        return DescriptorTree.changeEach(file, (element, _) -> {
             switch (element) {
                 case FileDescriptorProto.Builder root -> {
                     sortImports(root);
@@ -52,7 +52,7 @@ final class ProtoOrder {
 
     /** Moves the types of maps behind the declared messages, where a text with {@code map<K, V>} has them. */
     static FileDescriptorProto withMapsLast(FileDescriptorProto file) {
-        return DescriptorTree.changeEach(file, (element, fullName) -> {
+        return DescriptorTree.changeEach(file, (element, _) -> {
             if (element instanceof DescriptorProto.Builder message) {
                 List<DescriptorProto> moved = message.getNestedTypeList().stream()
                         .sorted(comparing(nested -> nested.getOptions().getMapEntry()))

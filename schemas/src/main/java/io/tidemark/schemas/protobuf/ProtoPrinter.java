@@ -95,7 +95,7 @@ final class ProtoPrinter {
         Map<String, DescriptorProto> entries = unwritten.stream()
                 .filter(ProtoPrinter::isMapEntry)
                 .collect(Collectors.toMap(
-                        entry -> "." + fullName + "." + entry.getName(), entry -> entry, (a, b) -> a, HashMap::new));
+                        entry -> "." + fullName + "." + entry.getName(), entry -> entry, (a, _) -> a, HashMap::new));
         if (!hidesAllEntries && !endsWithItsMaps(message, entries)) {
             // The short form of a map would give the later messages other numbers.
             entries.clear();

@@ -55,7 +55,7 @@ public final class ProtobufSchema implements ParsedSchema {
         try {
             return DescriptorTree.read(
                     Bytes.wrap(Base64.getDecoder().decode(base64)), ExtensionRegistry.getEmptyRegistry());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw SchemaException.badSchema("it is neither the text of a .proto file nor a descriptor in base64.");
         }
     }

@@ -107,7 +107,7 @@ final class Tokens {
             try {
                 parts.add(TextFormat.unescapeBytes(
                         current.text().substring(1, current.text().length() - 1)));
-            } catch (TextFormat.InvalidEscapeSequenceException | RuntimeException e) {
+            } catch (TextFormat.InvalidEscapeSequenceException | RuntimeException _) {
                 throw error("the string has an invalid escape");
             }
             take();

@@ -82,7 +82,7 @@ record AvroTime(Kind kind, ChronoUnit unit) {
         Instant instant;
         try {
             instant = instant(text.textValue().replace(' ', 'T'));
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw MisfitException.expected(kind.example, text);
         }
         BigInteger[] countAndRest = BigInteger.valueOf(instant.getEpochSecond())

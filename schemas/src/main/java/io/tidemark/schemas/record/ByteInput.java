@@ -84,7 +84,7 @@ final class ByteInput {
     private void requireUtf8(int from) {
         try {
             UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, from, position - from));
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw new MisfitException("the text is not UTF-8");
         }
     }

@@ -10,7 +10,7 @@ public final class ClientDecoder {
     private final Codec codec;
 
     public ClientDecoder(ParsedSchema schema) {
-        this.codec = Codec.of(schema, bytes -> {});
+        this.codec = Codec.of(schema, _ -> {});
     }
 
     /** Returns the registry's path of the schema that a part names, such as {@code /schemas/ids/7}. */
@@ -28,7 +28,7 @@ public final class ClientDecoder {
                 JsonValues.write(out, json -> codec.decode(data, json));
                 return out.toBytes();
             });
-        } catch (MisfitException e) {
+        } catch (MisfitException _) {
             return Optional.empty();
         }
     }

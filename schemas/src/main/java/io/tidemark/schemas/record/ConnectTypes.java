@@ -107,7 +107,7 @@ final class ConnectTypes {
         return Optional.of(new Shape.Converted(result, json -> {
             try {
                 return json.length() > MAX_JSON_CHARS ? Optional.empty() : convert.apply(JSON.readTree(json));
-            } catch (JsonProcessingException | IllegalArgumentException | DateTimeException | ArithmeticException e) {
+            } catch (JsonProcessingException | IllegalArgumentException | DateTimeException | ArithmeticException _) {
                 return Optional.empty();
             }
         }));

@@ -66,7 +66,7 @@ final class JsonCodec implements Codec {
                     || JsonValidation.firstError(schemas.get(member), value, onEnd)
                             .isEmpty();
         } catch (MisfitException e) {
-            compiled = (member, value, onEnd) -> {
+            compiled = (_, _, _) -> {
                 throw new MisfitException("the schema cannot be used for validation, because " + e.reason());
             };
         }
@@ -88,7 +88,7 @@ final class JsonCodec implements Codec {
             }
             compiled = value -> JsonValidation.run(schema, value);
         } catch (MisfitException e) {
-            compiled = value -> {
+            compiled = _ -> {
                 throw new MisfitException("the schema cannot be used for validation, because " + e.reason());
             };
         }

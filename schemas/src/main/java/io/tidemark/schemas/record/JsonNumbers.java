@@ -30,7 +30,7 @@ final class JsonNumbers {
         }
         try {
             return DecimalNode.valueOf(requireShort(new BigDecimal(value.textValue())));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return value;
         }
     }

@@ -146,7 +146,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
     }
 
     private JsonPattern pattern(String text) {
-        return patterns.computeIfAbsent(text, any -> {
+        return patterns.computeIfAbsent(text, _ -> {
             JsonPattern pattern = JsonPattern.compile(text);
             take(pattern.size().sizeBytes());
             return pattern;

@@ -216,7 +216,7 @@ final class JsonShapes {
                         .flatMap(member -> withImplied(List.of(member)).stream())
                         .map(part -> part.path("properties")))
                 .forEach((name, schemas) ->
-                        fields.computeIfAbsent(name, any -> new Shape.Field(List.of(name), ofAny(schemas))));
+                        fields.computeIfAbsent(name, _ -> new Shape.Field(List.of(name), ofAny(schemas))));
         return fields;
     }
 

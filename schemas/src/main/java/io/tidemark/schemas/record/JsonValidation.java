@@ -37,7 +37,7 @@ final class JsonValidation extends ExecutionContext {
 
     /** @throws MisfitException with the first error, if the value is invalid */
     static void run(Schema schema, JsonNode value) {
-        Optional<Error> error = firstError(schema, value, steps -> {});
+        Optional<Error> error = firstError(schema, value, _ -> {});
         if (error.isPresent()) {
             throw misfit(error.get());
         }

@@ -61,7 +61,7 @@ final class JsonValues {
             JsonGenerator json = FACTORY.createGenerator(out);
             value.write(json);
             json.close();
-        } catch (StreamConstraintsException e) {
+        } catch (StreamConstraintsException _) {
             throw MisfitException.tooDeep();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -125,7 +125,7 @@ final class JsonValues {
                 throw new MisfitException("the data has more than one JSON value");
             }
             return value;
-        } catch (StreamConstraintsException | NumberFormatException e) {
+        } catch (StreamConstraintsException | NumberFormatException _) {
             throw new MisfitException("the JSON has a number or a name that is too long");
         } catch (JsonProcessingException e) {
             throw new MisfitException("the data is not JSON: "

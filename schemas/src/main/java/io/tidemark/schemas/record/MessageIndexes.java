@@ -24,7 +24,7 @@ final class MessageIndexes {
                 type = pick(type.get().getNestedTypes(), in.readZigZag());
             }
             return type;
-        } catch (MisfitException e) {
+        } catch (MisfitException _) {
             return Optional.empty();
         }
     }

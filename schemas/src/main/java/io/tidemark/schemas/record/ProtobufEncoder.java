@@ -243,7 +243,7 @@ final class ProtobufEncoder {
     private static byte[] base64(JsonNode value) {
         try {
             return Base64.getDecoder().decode(text(value).replace('-', '+').replace('_', '/'));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw MisfitException.expected("base64", value);
         }
     }

@@ -158,7 +158,7 @@ final class ProtobufMessage {
             OneofDescriptor oneof = type.findFieldByNumber(number).getRealContainingOneof();
             boolean isKept = true;
             if (oneof != null) {
-                boolean isLastMember = lastMember.computeIfAbsent(oneof, any -> number) == number;
+                boolean isLastMember = lastMember.computeIfAbsent(oneof, _ -> number) == number;
                 isKept = isOnlyMemberSoFar.merge(oneof, isLastMember, Boolean::logicalAnd);
             }
             if (isKept) {

@@ -96,7 +96,7 @@ final class ProtobufShapes {
     private static List<ByteString> parts(ByteString message, int number) {
         try {
             return UnknownFieldSet.parseFrom(message).getField(number).getLengthDelimitedList();
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             // Another option has this number.
             return List.of();
         }

@@ -26,7 +26,7 @@ record ProtobufTime(long seconds, long nanos) {
         try {
             Instant instant = OffsetDateTime.parse(text.asText()).toInstant();
             return new ProtobufTime(instant.getEpochSecond(), instant.getNano()).requireTimestamp();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw MisfitException.expected("a time with a time zone, such as 2026-05-20T14:30:00Z", text);
         }
     }

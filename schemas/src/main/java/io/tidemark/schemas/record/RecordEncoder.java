@@ -18,7 +18,7 @@ public final class RecordEncoder {
     /** Creates an encoder for a client, which has the schema but no registry. */
     public RecordEncoder(int id, ParsedSchema schema) {
         this.id = id;
-        this.codec = Codec.of(schema, bytes -> {});
+        this.codec = Codec.of(schema, _ -> {});
     }
 
     /** @throws MisfitException if the text is not JSON, or does not fit the schema */

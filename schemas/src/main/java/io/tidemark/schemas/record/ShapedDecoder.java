@@ -104,7 +104,7 @@ public final class ShapedDecoder {
         try {
             Codec codec = Codec.of(schema, lookup);
             return codec.typeNameOf(data).equals(type) ? Optional.of(codec.shapeOf(data)) : Optional.empty();
-        } catch (MisfitException e) {
+        } catch (MisfitException _) {
             return Optional.empty();
         }
     }

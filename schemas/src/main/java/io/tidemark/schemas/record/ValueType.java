@@ -50,14 +50,14 @@ public final class ValueType {
             case Shape.Struct struct ->
                 parts.computeIfAbsent(
                         name,
-                        any -> Optional.ofNullable(fieldsOf(struct).get(name))
+                        _ -> Optional.ofNullable(fieldsOf(struct).get(name))
                                 .map(field -> new ValueType(field.shape(), field.unset()))
                                 .orElse(ANY));
             case Shape.Choice union
             when isWrapper() ->
-                parts.computeIfAbsent(name, any -> of(union.branches().get().getOrDefault(name, Shape.Scalar.JSON)));
+                parts.computeIfAbsent(name, _ -> of(union.branches().get().getOrDefault(name, Shape.Scalar.JSON)));
             case Shape.MapOf map ->
-                parts.computeIfAbsent("", any -> of(map.value().get()));
+                parts.computeIfAbsent("", _ -> of(map.value().get()));
             default -> ANY;
         };
     }
@@ -70,7 +70,7 @@ public final class ValueType {
 
     public ValueType element() {
         return shape instanceof Shape.ListOf list
-                ? parts.computeIfAbsent("", any -> of(list.element().get()))
+                ? parts.computeIfAbsent("", _ -> of(list.element().get()))
                 : ANY;
     }
 

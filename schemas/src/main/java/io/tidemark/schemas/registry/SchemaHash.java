@@ -35,7 +35,7 @@ record SchemaHash(SchemaDefinition definition, List<SchemaContent.Link> links, I
     }
 
     ByMetadata exactByMetadata(ParsedSchema parsed) {
-        return hashes(parsed.normalForm(), name -> true);
+        return hashes(parsed.normalForm(), _ -> true);
     }
 
     /** Returns the hash without what code generators add, and without references that the parser does not need. */

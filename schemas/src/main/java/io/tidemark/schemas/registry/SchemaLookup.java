@@ -30,7 +30,7 @@ public final class SchemaLookup {
         this.store = store;
         this.parsed = cache(cacheBytes * 12 / 16, RegisteredSchema::memoryBytes);
         this.stored = cache(cacheBytes * 3 / 16, SchemaLookup::memoryBytes);
-        this.ids = cache(cacheBytes / 16, id -> LruCache.SMALL_ENTRY_BYTES);
+        this.ids = cache(cacheBytes / 16, _ -> LruCache.SMALL_ENTRY_BYTES);
     }
 
     /** An entry that is larger than the cache stays in it alone. Otherwise each record would load its schema. */

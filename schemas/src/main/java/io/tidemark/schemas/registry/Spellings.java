@@ -114,7 +114,7 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
                 content.type(),
                 lookup.text(stored),
                 List.of(),
-                definition.metadata().flatMap(any -> content.metadata()));
+                definition.metadata().flatMap(_ -> content.metadata()));
         // A text that release 0.4.0 has stored can hide that its descriptor counts the types of maps.
         Bytes descriptor = candidate.isRenumbered() ? content.descriptor() : Bytes.EMPTY;
         return lookup.source(other.type(), other.text(), descriptor, content.links())

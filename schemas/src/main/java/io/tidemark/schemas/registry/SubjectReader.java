@@ -61,7 +61,7 @@ public final class SubjectReader {
     public static SubjectVersion version(Subject subject, int number, boolean includeDeleted) {
         return requireVersions(subject, includeDeleted).versions(includeDeleted).stream()
                 .filter(version -> number == SchemaDefinition.LATEST || version.number() == number)
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow(() -> SchemaError.NO_VERSION.exception(
                         "The subject " + SchemaException.quoted(subject.name()) + " has no version " + number + "."));
     }

@@ -236,9 +236,9 @@ final class JsonCompatibilityTest {
 
     private static String randomSchema(Random random, int depth) {
         return IntStream.range(0, depth > 2 ? 0 : 1 + random.nextInt(depth == 0 ? 4 : 2))
-                .mapToObj(i -> Pattern.compile("@")
+                .mapToObj(_ -> Pattern.compile("@")
                         .matcher(pick(random, KEYWORDS))
-                        .replaceAll(found -> Matcher.quoteReplacement(randomSchema(random, depth + 1))))
+                        .replaceAll(_ -> Matcher.quoteReplacement(randomSchema(random, depth + 1))))
                 .collect(joining(",", "{", "}"));
     }
 
@@ -251,8 +251,8 @@ final class JsonCompatibilityTest {
 
     private static void change(JsonNode schema, Random random) {
         if (schema instanceof ObjectNode object && !object.has("$ref")) {
-            Keywords.forEachPart(object, SchemaPath.ROOT, (part, path) -> change(part, random));
-            object.properties().removeIf(keyword -> random.nextInt(6) == 0);
+            Keywords.forEachPart(object, SchemaPath.ROOT, (part, _) -> change(part, random));
+            object.properties().removeIf(_ -> random.nextInt(6) == 0);
             if (random.nextInt(3) == 0) {
                 object.setAll((ObjectNode) JsonText.read(json(randomSchema(random, 1))));
             }

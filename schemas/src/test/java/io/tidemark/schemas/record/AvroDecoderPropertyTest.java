@@ -99,7 +99,7 @@ public final class AvroDecoderPropertyTest {
         byte[] rewritten;
         try {
             rewritten = write(schema, read(schema, new TameDecoder(data)));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return;
         }
         assertThat(rewritten).as(refusal.getMessage()).isNotEqualTo(data);

@@ -64,7 +64,7 @@ final class DecodedDeliveryTest {
     @Test
     void filterSeesJsonAlthoughTheFunctionGetsTheStoredBytes() {
         Optional<Bytes> wanted = Optional.of(Bytes.utf8("{\"id\":2}"));
-        env.process.useFilters(patterns -> ResultOrError.of(
+        env.process.useFilters(_ -> ResultOrError.of(
                 record -> record.decodedValue().map(DeliveredRecord.Json::text).equals(wanted)
                         ? Verdict.MATCHES
                         : Verdict.PASSED_OVER));
@@ -213,7 +213,7 @@ final class DecodedDeliveryTest {
     private void deliver() {
         List<SubscriptionAndPartition> due = new ArrayList<>();
         env.process.subscriptions().wakeDueAndMeasureLag(due::add);
-        SubscriberInvoker function = (name, records) -> {
+        SubscriberInvoker function = (_, records) -> {
             calls.add(records);
             return response;
         };

@@ -122,7 +122,7 @@ final class ProtobufCodecTest {
     private static Optional<JsonNode> decoded(byte[] data) {
         try {
             return Optional.of(comparable(CODEC.decode(data)));
-        } catch (MisfitException e) {
+        } catch (MisfitException _) {
             return Optional.empty();
         }
     }
@@ -133,7 +133,7 @@ final class ProtobufCodecTest {
                     .usingTypeRegistry(TYPES)
                     .preservingProtoFieldNames()
                     .print(DynamicMessage.parseFrom(TYPE, withoutIndex(data)))));
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

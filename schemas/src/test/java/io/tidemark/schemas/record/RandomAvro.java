@@ -87,11 +87,11 @@ final class RandomAvro {
                 value(schema.getTypes().get(random.nextInt(schema.getTypes().size())));
             case ARRAY ->
                 IntStream.range(0, random.nextInt(4))
-                        .mapToObj(i -> value(schema.getElementType()))
+                        .mapToObj(_ -> value(schema.getElementType()))
                         .toList();
             case MAP -> {
                 Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                IntStream.range(0, random.nextInt(4)).forEach(i -> map.put(text(), value(schema.getValueType())));
+                IntStream.range(0, random.nextInt(4)).forEach(_ -> map.put(text(), value(schema.getValueType())));
                 yield map;
             }
             case RECORD -> {

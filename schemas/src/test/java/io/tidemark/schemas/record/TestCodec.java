@@ -27,7 +27,7 @@ record TestCodec(Codec codec) {
     }
 
     static TestCodec of(ParsedSchema schema) {
-        return new TestCodec(Codec.of(schema, bytes -> {}));
+        return new TestCodec(Codec.of(schema, _ -> {}));
     }
 
     static String quoted(String text) {

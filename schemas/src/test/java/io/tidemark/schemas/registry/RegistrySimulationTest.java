@@ -187,9 +187,9 @@ final class RegistrySimulationTest {
                         .anyMatch(state -> state.liveVersions().contains(version));
                 assertThat(observer.schema(version.id()).orElseThrow().content().text())
                         .isEqualTo(schema.text());
-                assertThat(schemaOfId.computeIfAbsent(version.id(), id -> version.fingerprint()))
+                assertThat(schemaOfId.computeIfAbsent(version.id(), _ -> version.fingerprint()))
                         .isEqualTo(version.fingerprint());
-                assertThat(idOfSchema.computeIfAbsent(version.fingerprint(), hash -> version.id()))
+                assertThat(idOfSchema.computeIfAbsent(version.fingerprint(), _ -> version.id()))
                         .isEqualTo(version.id());
             }
 

@@ -23,7 +23,7 @@ final class TestRegistry {
     final ItemStore items = EmbeddedStore.inMemory().items();
 
     private final RuntimeEnvironment environment = new RuntimeEnvironment(
-            Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), new Random(1), pause -> {}, Runnable::run);
+            Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), new Random(1), _ -> {}, Runnable::run);
 
     SchemaRegistry process() {
         return process(StoreInterceptor.NONE);

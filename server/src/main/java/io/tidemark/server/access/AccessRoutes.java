@@ -39,10 +39,10 @@ public final class AccessRoutes {
 
     public Map<String, RouteHandler> byId() {
         return Map.of(
-                "listUsers", request -> listUsers(),
+                "listUsers", _ -> listUsers(),
                 "putUser", this::putUser,
                 "deleteUser", this::deleteUser,
-                "listAcls", request -> listAcls(),
+                "listAcls", _ -> listAcls(),
                 "createAcls", request -> change(request, store -> store.addAcls(acls(request))),
                 "deleteAcls", request -> change(request, store -> store.removeAcls(acls(request))));
     }
@@ -75,7 +75,7 @@ public final class AccessRoutes {
     private static JsonNode secretJson(ApiRequest request) {
         try {
             return StrictJsonMapper.read(request.text());
-        } catch (HttpErrorException e) {
+        } catch (HttpErrorException _) {
             throw HttpErrorException.badRequest("The body is not valid JSON. Send {\"password\": \"...\"}.");
         }
     }

@@ -74,7 +74,7 @@ public record Certificate(List<X509Certificate> chain, PrivateKey key) {
                                 .filter(part -> part.getType().equals("CN"))
                                 .forEach(part -> names.add(part.getValue().toString()));
             }
-        } catch (CertificateParsingException | InvalidNameException e) {
+        } catch (CertificateParsingException | InvalidNameException _) {
             return List.of();
         }
         return names;

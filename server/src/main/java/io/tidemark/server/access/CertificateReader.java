@@ -69,7 +69,7 @@ record CertificateReader(Path certificateFile, Path keyFile) {
         try {
             List<String> usages = certificate.getExtendedKeyUsage();
             return usages == null || usages.stream().anyMatch(SERVER_USAGES::contains);
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return false;
         }
     }
@@ -112,7 +112,7 @@ record CertificateReader(Path certificateFile, Path keyFile) {
             byte[] signed = signature.sign();
             signature.initVerify(own.getPublicKey());
             return signature.verify(signed);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

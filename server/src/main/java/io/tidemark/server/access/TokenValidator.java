@@ -77,7 +77,7 @@ public final class TokenValidator {
                 keys.reportMissingKey();
             }
             throw new LoginRefusedException(reason(e));
-        } catch (MalformedClaimException | ArithmeticException e) {
+        } catch (MalformedClaimException | ArithmeticException _) {
             throw new LoginRefusedException(MALFORMED);
         }
     }

@@ -29,7 +29,7 @@ public final class Users {
     private static final int MAX_REFUSED = 256;
 
     private final Function<String, Optional<ScramCredential>> stored;
-    private volatile Function<String, Optional<ScramCredential>> servers = name -> Optional.empty();
+    private volatile Function<String, Optional<ScramCredential>> servers = _ -> Optional.empty();
     private final byte[] hashKey = Scram.formatter().secureRandomBytes();
     private final EventsPerSecond failures;
 
@@ -38,7 +38,7 @@ public final class Users {
      * anywhere, without a limit.
      */
     private final LruCache<Client, Verified> verified =
-            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), password -> VERIFIED_BYTES);
+            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), _ -> VERIFIED_BYTES);
 
     /**
      * The hashes of attempts that were wrong. Clients with an old password repeat it. That is no new guess, and must not

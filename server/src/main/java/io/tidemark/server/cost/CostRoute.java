@@ -64,7 +64,7 @@ public final class CostRoute implements AutoCloseable {
     public Map<String, RouteHandler> byId(String clusterId) {
         RestResourcePathAndName resource =
                 RestResourcePathAndName.cluster(clusterId).part("cost");
-        return Map.of("getCost", request -> ApiReply.json(200, report().response(resource.metadata())));
+        return Map.of("getCost", _ -> ApiReply.json(200, report().response(resource.metadata())));
     }
 
     CostReport report() {

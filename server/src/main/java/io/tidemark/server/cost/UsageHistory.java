@@ -76,7 +76,7 @@ final class UsageHistory {
                 now.since(begin).toSeconds(),
                 mean,
                 lastMinute.orElse(mean),
-                lastMinute.map(known -> hours.stream().map(Hour::peak).reduce(Requests.NONE, Requests::max)),
+                lastMinute.map(_ -> hours.stream().map(Hour::peak).reduce(Requests.NONE, Requests::max)),
                 clients,
                 avoidable);
     }

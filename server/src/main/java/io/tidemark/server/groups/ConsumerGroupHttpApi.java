@@ -110,7 +110,7 @@ public final class ConsumerGroupHttpApi {
             } catch (ExecutionException e) {
                 throw new HttpErrorException(
                         error(Optional.ofNullable(e.getCause()).orElse(e)));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new HttpErrorException(HttpError.unavailable("The server is stopping."));
             }

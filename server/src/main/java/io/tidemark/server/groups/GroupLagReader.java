@@ -117,7 +117,7 @@ final class GroupLagReader {
 
     /** Returns the lag of all these groups, as far as it can be read. */
     Measurement measure(List<String> groupIds) throws InterruptedException {
-        return measure(groupIds, topic -> true);
+        return measure(groupIds, _ -> true);
     }
 
     private Measurement measure(List<String> groupIds, Predicate<String> topics) throws InterruptedException {

@@ -78,7 +78,7 @@ public final class LagMonitor implements Runnable {
             warn(newlyStalled(measurement.lags()));
         } catch (ExecutionException e) {
             LOG.debug("the consumer groups cannot be listed", e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

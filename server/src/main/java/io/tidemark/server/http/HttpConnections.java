@@ -78,7 +78,7 @@ final class HttpConnections {
         String decoder = channel.pipeline().context(HttpRequestDecoder.class).name();
         Connection connection = new Connection(channel);
         channel.pipeline().addBefore(decoder, null, connection.new RawBytes()).addAfter(decoder, null, connection);
-        channel.closeFuture().addListener(closed -> connection.closed());
+        channel.closeFuture().addListener(_ -> connection.closed());
         idle.add(connection);
         if (tls.isPresent()) {
             tls.get().addTo(channel.pipeline());
@@ -145,7 +145,7 @@ final class HttpConnections {
             channel.pipeline().addFirst(new StrangerBytes());
             Future<?> deadline =
                     channel.eventLoop().schedule(this::closeIfStranger, maxLoginTime.toMillis(), TimeUnit.MILLISECONDS);
-            channel.closeFuture().addListener(closed -> deadline.cancel(false));
+            channel.closeFuture().addListener(_ -> deadline.cancel(false));
         }
 
         private void closeIfStranger() {

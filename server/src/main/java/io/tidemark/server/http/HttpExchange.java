@@ -153,10 +153,10 @@ final class HttpExchange {
 
     /** @param onLogin runs if the request has the credentials of a user */
     void start(Runnable onLogin) {
-        request.response().closeHandler(closed -> end());
-        request.exceptionHandler(lost -> end());
+        request.response().closeHandler(_ -> end());
+        request.exceptionHandler(_ -> end());
         request.handler(this::receive);
-        request.endHandler(end -> received());
+        request.endHandler(_ -> received());
         Optional<HttpError> rejection = RequestHeaderValidator.rejection(request, access, logins.isPresent());
         if (rejection.isPresent()) {
             reject(rejection.get());
@@ -198,7 +198,7 @@ final class HttpExchange {
         }
         enter(State.LOGGING_IN);
         request.pause();
-        CompletableFuture<?> _ = check.whenComplete((user, failure) -> onEventLoop(() -> {
+        CompletableFuture<?> _ = check.whenComplete((_, _) -> onEventLoop(() -> {
             if (!ended.isDone()) {
                 goOn.run();
             }
@@ -235,8 +235,8 @@ final class HttpExchange {
         if (request.isEnded()) {
             var _ = ended.thenRun(close);
         } else {
-            request.endHandler(end -> close.run());
-            context.owner().setTimer(MAX_DISCARD.toMillis(), timer -> close.run());
+            request.endHandler(_ -> close.run());
+            context.owner().setTimer(MAX_DISCARD.toMillis(), _ -> close.run());
         }
         body.release();
     }
@@ -308,7 +308,7 @@ final class HttpExchange {
             CompletableFuture<?> _ = (isSplit ? requests.workOnSplit(allowed) : requests.work(isLarge, allowed))
                     .exceptionally(failure -> replyTo(failed(failure)))
                     .thenAccept(reply -> onEventLoop(() -> answered(reply)));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             answered(replyTo(HttpError.unavailable("The server is stopping")));
         }
     }
@@ -411,7 +411,7 @@ final class HttpExchange {
     private void endStream() {
         enter(State.SENDING);
         replyMemory.set(0);
-        request.response().end().onComplete(sent -> end());
+        request.response().end().onComplete(_ -> end());
     }
 
     private void send(ApiReply reply) {
@@ -548,7 +548,7 @@ final class HttpExchange {
 
     private void onEventLoop(Runnable task) {
         try {
-            context.runOnContext(ready -> task.run());
+            context.runOnContext(_ -> task.run());
         } catch (RejectedExecutionException e) {
             LOG.debug("the server stopped before the response was ready", e);
         }

@@ -147,7 +147,7 @@ public final class HttpListener {
                     .setStatusCode(reply.status())
                     .putHeader("Connection", "close")
                     .end(reply.body().utf8())
-                    .onComplete(sent -> request.connection().close());
+                    .onComplete(_ -> request.connection().close());
             return;
         }
         HttpExchange exchange = new HttpExchange(vertx.getOrCreateContext(), request, requests, access, logins);
@@ -162,8 +162,8 @@ public final class HttpListener {
      * count several ticks at once, and take its own delay for a stall of its clients.
      */
     private void scheduleTick() {
-        vertx.setTimer(requests.capacity().tick().toMillis(), timer -> {
-            CompletableFuture<?> _ = tick().whenComplete((counted, failure) -> scheduleTick());
+        vertx.setTimer(requests.capacity().tick().toMillis(), _ -> {
+            CompletableFuture<?> _ = tick().whenComplete((_, _) -> scheduleTick());
         });
     }
 

@@ -103,7 +103,7 @@ final class HttpLogins implements AutoCloseable {
     private static String decode(String base64) {
         try {
             return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return "";
         }
     }
@@ -139,7 +139,7 @@ final class HttpLogins implements AutoCloseable {
         try {
             return known.map(CompletableFuture::completedFuture)
                     .orElseGet(() -> CompletableFuture.supplyAsync(slowCheck, checks));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return failed(
                     HttpError.unavailable("The server is busy authenticating other clients. Send the request again."));
         }

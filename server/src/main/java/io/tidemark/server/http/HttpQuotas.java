@@ -133,7 +133,7 @@ record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
                 environment.completeOnTimeout(new CompletableFuture<>(), true, Duration.ofMillis(waitMs));
         CompletableFuture<?> both = CompletableFuture.allOf(due, pause);
         // The host cancels the result if the client has gone.
-        CompletableFuture<?> _ = both.whenComplete((done, cancelled) -> {
+        CompletableFuture<?> _ = both.whenComplete((_, _) -> {
             due.cancel(false);
             pause.cancel(false);
         });

@@ -93,7 +93,7 @@ final class LambdaInvokeApi {
                                 error(400, "InvalidRequestContentException", "Could not parse request body into json"));
             // Lambda runs Event invocations asynchronously. For simplicity, the server runs them synchronously.
             case "Event" ->
-                event.map(given -> function.apply(given, request.invocation()).mapAll(reply -> ApiReply.empty(202)))
+                event.map(given -> function.apply(given, request.invocation()).mapAll(_ -> ApiReply.empty(202)))
                         .orElse(ApiReply.empty(202));
             default -> error(400, "InvalidParameterValueException", "Unknown invocation type: " + type);
         };
@@ -104,7 +104,7 @@ final class LambdaInvokeApi {
         try {
             JsonNode json = body.isEmpty() ? MAPPER.createObjectNode() : MAPPER.readTree(body.toByteArray());
             return json instanceof ObjectNode object ? Optional.of(object) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

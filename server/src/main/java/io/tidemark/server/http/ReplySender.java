@@ -24,18 +24,18 @@ final class ReplySender {
     /** Sends the body of a whole reply. Runs {@code then} when that has succeeded or failed. */
     void sendAll(Bytes body, Runnable then) {
         if (body.size() <= PIECE_BYTES) {
-            response.end(Buffer.buffer(body.toByteArray())).onComplete(sent -> then.run());
+            response.end(Buffer.buffer(body.toByteArray())).onComplete(_ -> then.run());
             return;
         }
         response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.size()));
-        sendPart(body, () -> response.end().onComplete(sent -> then.run()));
+        sendPart(body, () -> response.end().onComplete(_ -> then.run()));
     }
 
     /** Sends some bytes of the body. Runs {@code then} only if the client is still there. */
     void sendPart(Bytes part, Runnable then) {
         Bytes piece = part.part(0, PIECE_BYTES);
         Bytes rest = part.part(piece.size(), part.size());
-        response.write(Buffer.buffer(piece.toByteArray())).onSuccess(sent -> {
+        response.write(Buffer.buffer(piece.toByteArray())).onSuccess(_ -> {
             sentBytes += piece.size();
             if (rest.isEmpty()) {
                 then.run();

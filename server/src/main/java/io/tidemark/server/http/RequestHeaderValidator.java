@@ -94,7 +94,7 @@ final class RequestHeaderValidator {
     private static boolean isValid(String target) {
         try {
             return target.startsWith("/") ? new URI("http://x" + target).isAbsolute() : new URI(target).isAbsolute();
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

@@ -15,9 +15,9 @@ final class UiAndMonitoringEndpoints {
 
     Map<String, RouteHandler> byId() {
         return Map.of(
-                "getHealth", request -> ApiReply.json(200, Bytes.utf8("{\"status\":\"ready\"}")),
-                "getMetrics", request -> metrics.report(),
-                "getPage", request -> PageFiles.start(),
+                "getHealth", _ -> ApiReply.json(200, Bytes.utf8("{\"status\":\"ready\"}")),
+                "getMetrics", _ -> metrics.report(),
+                "getPage", _ -> PageFiles.start(),
                 "getPageFile", request -> PageFiles.file(request.variable("file")));
     }
 }

@@ -39,7 +39,7 @@ final class KafkaPortHealthCheck {
             request.flush();
             DataInputStream response = new DataInputStream(socket.getInputStream());
             return response.readInt() > 0 && response.readInt() == CORRELATION_ID;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

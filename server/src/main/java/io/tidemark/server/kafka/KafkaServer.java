@@ -440,7 +440,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
                     || !workers.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("shutdown timed out while waiting for Kafka requests");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             workers.shutdown();
             Thread.currentThread().interrupt();
         }

@@ -155,7 +155,7 @@ final class RequestChanges {
             AlterPartitionReassignmentsRequest request, AlterPartitionReassignmentsResponse response) {
         return response.data().responses().stream()
                 .flatMap(topic -> ofPartitions(
-                        topic.partitions(), each -> each.errorCode(), partitions -> Change.of("topic", topic.name())));
+                        topic.partitions(), each -> each.errorCode(), _ -> Change.of("topic", topic.name())));
     }
 
     private static Stream<Change> alterConfigs(AlterConfigsRequest request, AlterConfigsResponse response) {
@@ -282,7 +282,7 @@ final class RequestChanges {
                         topic.partitions(),
                         each -> each.errorCode(),
                         partitions -> group.with("topic", topic.name())
-                                .withPairs("offsets", partitions, each -> each.partitionIndex(), each -> "DELETE")));
+                                .withPairs("offsets", partitions, each -> each.partitionIndex(), _ -> "DELETE")));
     }
 
     private static Stream<Change> alterShareGroupOffsets(
@@ -369,7 +369,7 @@ final class RequestChanges {
                         .flatMap(topic -> ofPartitions(
                                 topic.partitions(),
                                 each -> each.errorCode(),
-                                partitions -> Change.of("topic", topic.name())
+                                _ -> Change.of("topic", topic.name())
                                         .with("aborted_producer", marker.producerId()))));
     }
 

@@ -44,7 +44,7 @@ public final class OverviewRoutes {
     public Map<String, RouteHandler> byId() {
         return Map.of(
                 "getRights", this::permissions,
-                "listServers", request -> listServers(),
+                "listServers", _ -> listServers(),
                 "listSubscriptionNames", request -> listSubscriptions(request.permissions()));
     }
 

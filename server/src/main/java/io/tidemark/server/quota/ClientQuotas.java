@@ -125,7 +125,7 @@ public final class ClientQuotas {
     /** Returns the fields of an alteration for the change log. */
     public static Change describe(QuotaStore.Alteration alteration) {
         Map<String, String> names = new TreeMap<>(alteration.entity());
-        names.replaceAll((type, name) -> name.isEmpty() ? "<default>" : name);
+        names.replaceAll((_, name) -> name.isEmpty() ? "<default>" : name);
         return Change.WITHOUT_FIELDS
                 .withOptional("name", Optional.ofNullable(names.get(ClientQuotaEntity.USER)))
                 .withOptional("client_id", Optional.ofNullable(names.get(ClientQuotaEntity.CLIENT_ID)))

@@ -36,7 +36,7 @@ public final class QuotaRoutes {
     }
 
     public Map<String, RouteHandler> byId() {
-        return Map.of("listQuotas", request -> list(), "alterQuotas", this::alter);
+        return Map.of("listQuotas", _ -> list(), "alterQuotas", this::alter);
     }
 
     private ApiReply list() {

@@ -127,7 +127,7 @@ final class AccessRulesTest {
     void serverThatCannotReadTheStoreForFiveMinutesAllowsNothingUntilItCan() {
         rules.change(store -> store.addAcls(List.of(READS_ORDERS)));
         rules.change(store -> store.putUser("app", Scram.credentialOf("secret")));
-        calls.fail(call -> true);
+        calls.fail(_ -> true);
 
         env.passes(AccessRules.EXPIRE_AFTER.minusSeconds(1));
         assertThatThrownBy(rules::refresh).isInstanceOf(StoreUnavailableException.class);

@@ -52,7 +52,7 @@ public final class TestIssuer {
     }
 
     public String unsigned(String subject) {
-        return serialize(subject, claims -> {}, AlgorithmIdentifiers.NONE);
+        return serialize(subject, _ -> {}, AlgorithmIdentifiers.NONE);
     }
 
     private String serialize(String subject, Consumer<JwtClaims> change, String algorithm) {

@@ -151,7 +151,7 @@ final class CostRouteTest {
         Server a = new Server("a", true);
         Server b = new Server("b", true);
         time.advance(MINUTE);
-        b.table.fail(call -> true);
+        b.table.fail(_ -> true);
 
         time.advance(Duration.ofMinutes(3));
         assertThat(a.report().path("servers")).hasSize(2);
@@ -166,7 +166,7 @@ final class CostRouteTest {
     void serverPublishesAgainAfterAnOutage() {
         Server a = new Server("a", true);
         Server b = new Server("b", true);
-        b.table.fail(call -> true);
+        b.table.fail(_ -> true);
         time.advance(MINUTE);
         assertThat(a.report().path("missing_servers")).hasSize(1);
 

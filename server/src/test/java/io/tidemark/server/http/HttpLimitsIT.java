@@ -61,11 +61,11 @@ class HttpLimitsIT {
         server.dispatcher()
                 .add(Map.of(
                         "getConsumer",
-                        request -> done,
+                        _ -> done,
                         "resetConsumerGroupOffsets",
-                        request -> done,
+                        _ -> done,
                         "getConsumerGroup",
-                        request -> {
+                        _ -> {
                             entered.release();
                             release.join();
                             return done;

@@ -120,7 +120,7 @@ class HttpStrangersIT {
         try {
             Socket socket = tls(port);
             return answer(socket).startsWith("HTTP/1.1 200") ? Optional.of(socket) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

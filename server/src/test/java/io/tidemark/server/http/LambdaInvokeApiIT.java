@@ -22,7 +22,7 @@ class LambdaInvokeApiIT {
     @AutoClose
     private static final ServerApiHost SERVER = new ServerApiHost(
                     ServerApiHost.capacityOf(768L << 20, Duration.ofSeconds(1)),
-                    List.of(new FixedJob("echo", event -> event), new FixedJob("broken", event -> {
+                    List.of(new FixedJob("echo", event -> event), new FixedJob("broken", _ -> {
                         throw new IllegalStateException("no luck");
                     })))
             .started();

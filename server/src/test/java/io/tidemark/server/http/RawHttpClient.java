@@ -60,7 +60,7 @@ public final class RawHttpClient {
                 if (end) {
                     socket.shutdownOutput();
                 }
-            } catch (SocketException e) {
+            } catch (SocketException _) {
                 // The server closed the connection before it had read all bytes. It may still have sent a response,
                 // which is read below.
             }
@@ -81,7 +81,7 @@ public final class RawHttpClient {
             if (socket.getSoTimeout() == TIMEOUT_MS) {
                 throw e;
             }
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             // The server reset the connection. Use the bytes received so far as the response.
         }
         return all.toString(StandardCharsets.ISO_8859_1);

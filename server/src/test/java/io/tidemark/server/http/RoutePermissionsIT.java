@@ -451,7 +451,7 @@ class RoutePermissionsIT {
         ApplyPlan plan = ApplyPlan.of(
                 StrictJsonMapper.read(file.replace('\'', '"')),
                 api,
-                url -> Optional.empty(),
+                _ -> Optional.empty(),
                 Clock.systemUTC(),
                 Runnable::run);
 

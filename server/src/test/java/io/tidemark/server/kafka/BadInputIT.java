@@ -337,11 +337,11 @@ final class BadInputIT {
     @Test
     void requestThatRepeatsAPartitionThousandsOfTimesClosesTheConnection() throws IOException {
         try (RawClient client = client()) {
-            assertThat(client.call(deleteRecords(IntStream.range(0, 1_000).map(i -> 7))))
+            assertThat(client.call(deleteRecords(IntStream.range(0, 1_000).map(_ -> 7))))
                     .isNotNull();
             assertThat(client.call(deleteRecords(IntStream.range(0, 2_000)))).isNotNull();
 
-            client.send(deleteRecords(IntStream.range(0, 2_000).map(i -> 7)));
+            client.send(deleteRecords(IntStream.range(0, 2_000).map(_ -> 7)));
             assertThat(client.isClosedByServer()).isTrue();
         }
     }
@@ -359,7 +359,7 @@ final class BadInputIT {
     @Test
     void produceThatRepeatsATopicThousandsOfTimesClosesTheConnection() throws IOException {
         TopicProduceDataCollection topics = new TopicProduceDataCollection(20_001);
-        IntStream.range(0, 20_000).forEach(i -> topics.add(new TopicProduceData().setName("any")));
+        IntStream.range(0, 20_000).forEach(_ -> topics.add(new TopicProduceData().setName("any")));
         try (RawClient client = client()) {
             client.send(new ProduceRequest(
                     new ProduceRequestData().setAcks((short) 1).setTopicData(topics), (short) 9));

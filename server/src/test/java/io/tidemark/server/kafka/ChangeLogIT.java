@@ -190,7 +190,7 @@ final class ChangeLogIT {
         FaultInjector faults = new FaultInjector();
         try (TestServer server = new TestServer(NetworkLimits.DEFAULT, faults);
                 RawClient client = new RawClient(server.port())) {
-            faults.fail(call -> true);
+            faults.fail(_ -> true);
             client.call(RawClient.request(ProtectedResources.create("orders")));
             faults.heal();
 

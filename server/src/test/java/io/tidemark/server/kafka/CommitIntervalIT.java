@@ -101,7 +101,7 @@ final class CommitIntervalIT {
                 for (int i = 0; i < 10_000; i++) {
                     var _ = producer.send(
                             new ProducerRecord<>(TOPIC, "GET /index.html 200 ".repeat(5) + i),
-                            (written, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
+                            (_, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
                 }
 
                 ConditionWaiter.holds("most records are acknowledged", () -> acknowledged.get() >= 8_000);

@@ -117,7 +117,7 @@ final class CoordinatorFaultsIT {
         AddPartitionsToTxnRequestData add = new AddPartitionsToTxnRequestData().setV3AndBelowTransactionalId("pay");
         add.v3AndBelowTopics()
                 .add(new AddPartitionsToTxnTopic().setName("uncached").setPartitions(List.of(0)));
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
 
         try (RawClient client = new RawClient(server.port())) {
             assertThat(KafkaResponses.errors(client.call(RawClient.request(fetch, 7)), (short) 7))

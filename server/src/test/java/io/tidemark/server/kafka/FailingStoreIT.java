@@ -55,7 +55,7 @@ final class FailingStoreIT {
     @Test
     void metadataOfATopicInUseComesFromTheCache() throws IOException {
         assertThat(errors(produce(0))).isEmpty();
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
 
         assertThat(metadata("orders").errors()).isEmpty();
     }
@@ -119,7 +119,7 @@ final class FailingStoreIT {
 
     @Test
     void batchCannotOvertakeOneWhoseTopicIdCouldNotBeLookedUp() throws IOException {
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
         assertThat(errors(produce(0))).containsExactly(Errors.KAFKA_STORAGE_ERROR);
         faults.heal();
 

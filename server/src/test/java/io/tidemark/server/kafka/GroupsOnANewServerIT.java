@@ -165,7 +165,7 @@ final class GroupsOnANewServerIT {
                     .containsOnlyKeys(FIRST, added)
                     .isNotEmpty()
                     .allSatisfy(
-                            (partition, offsets) -> assertThat(offsets.lag()).contains(0L));
+                            (_, offsets) -> assertThat(offsets.lag()).contains(0L));
         }
     }
 

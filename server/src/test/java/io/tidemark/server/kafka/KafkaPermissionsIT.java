@@ -459,7 +459,7 @@ final class KafkaPermissionsIT {
                         .logIn("OAUTHBEARER", token)) {
             assertThat(errors(client, lookUp)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
 
-            calls.fail(call -> true);
+            calls.fail(_ -> true);
             ahead.set(Duration.ofMinutes(6));
             long end = deadline();
             while (security.rules().isCurrent()) {
@@ -473,7 +473,7 @@ final class KafkaPermissionsIT {
     @Test
     void requestTypeWithoutARuleCannotBeRegistered() {
         RequestHandlerRegistry registry =
-                new RequestHandlerRegistry(Runnable::run, () -> false, context -> Permissions.ALL);
+                new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
 
         assertThatThrownBy(() -> registry.addBlocking(ApiKeys.UPDATE_FEATURES, AbsentFeaturesApi::acls))
                 .hasMessageContaining("UpdateFeatures has no permission rule");

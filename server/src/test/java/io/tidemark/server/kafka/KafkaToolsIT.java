@@ -211,9 +211,9 @@ final class KafkaToolsIT {
         PrintStream out = System.out;
         PrintStream err = System.err;
 
-        Exit.setShutdownHookAdder((name, hook) -> {});
+        Exit.setShutdownHookAdder((_, _) -> {});
         PrintStream both = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        Exit.setExitProcedure((status, message) -> {
+        Exit.setExitProcedure((_, _) -> {
             // Some commands catch the error and print it.
             both.close();
             throw new Exited();

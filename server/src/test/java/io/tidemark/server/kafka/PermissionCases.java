@@ -228,7 +228,7 @@ final class PermissionCases {
         add(
                 "by id",
                 12,
-                version -> new MetadataRequestData()
+                _ -> new MetadataRequestData()
                         .setTopics(both(
                                 name -> new MetadataRequestTopic().setName(null).setTopicId(data.id(name)))),
                 topic(DESCRIBE));
@@ -480,7 +480,7 @@ final class PermissionCases {
 
     /** The group starts at the end of the topics, so it gets no records. */
     private void addShareRequests(String sharers) {
-        add("", 1, version -> opening(sharers, both(data::id)), new Need(READ, GROUP, sharers), topic(READ));
+        add("", 1, _ -> opening(sharers, both(data::id)), new Need(READ, GROUP, sharers), topic(READ));
         ShareAcknowledgeRequestData acknowledge = new ShareAcknowledgeRequestData()
                 .setGroupId(sharers)
                 .setMemberId("member")
@@ -495,7 +495,7 @@ final class PermissionCases {
                                     .setAcknowledgeTypes(List.of((byte) 1, (byte) 2)))));
             return topic;
         }));
-        add("", 1, version -> acknowledge, new Need(READ, GROUP, sharers), topic(READ));
+        add("", 1, _ -> acknowledge, new Need(READ, GROUP, sharers), topic(READ));
     }
 
     private static ShareFetchRequestData opening(String sharers, List<Uuid> topics) {
@@ -539,7 +539,7 @@ final class PermissionCases {
         add(
                 "in a transaction",
                 0,
-                version -> data.produce(
+                _ -> data.produce(
                                 List.of(orders, other),
                                 MemoryRecords.withTransactionalRecords(
                                         Compression.NONE, producer, (short) 0, 0, new SimpleRecord(new byte[1])))
@@ -569,7 +569,7 @@ final class PermissionCases {
     }
 
     private void addTopicChanges() {
-        add("", 0, version -> data.produce(List.of(orders, other), ProtectedResources.oneRecord()), topic(WRITE));
+        add("", 0, _ -> data.produce(List.of(orders, other), ProtectedResources.oneRecord()), topic(WRITE));
         add(
                 "",
                 new DeleteRecordsRequestData()
@@ -626,7 +626,7 @@ final class PermissionCases {
         add(
                 "by id",
                 6,
-                version -> new DeleteTopicsRequestData()
+                _ -> new DeleteTopicsRequestData()
                         .setTimeoutMs(TIMEOUT_MS)
                         .setTopics(both(name -> new DeleteTopicState().setTopicId(data.id(name)))),
                 topic(DELETE));
@@ -769,7 +769,7 @@ final class PermissionCases {
     }
 
     private void add(String variant, ApiMessage body, Need... needs) {
-        add(variant, 0, version -> body, needs);
+        add(variant, 0, _ -> body, needs);
     }
 
     private void add(String variant, int firstVersion, IntFunction<ApiMessage> body, Need... needs) {

@@ -148,7 +148,7 @@ final class RawClient implements AutoCloseable {
     boolean isClosedByServer() throws IOException {
         try {
             return in.read() < 0;
-        } catch (EOFException | SocketException | SSLException e) {
+        } catch (EOFException | SocketException | SSLException _) {
             return true;
         }
     }

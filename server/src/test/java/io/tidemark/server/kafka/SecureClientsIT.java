@@ -116,7 +116,7 @@ class SecureClientsIT {
     void wrongPasswordFailsAtOnce() {
         Map<String, Object> settings = secure.clientSettings(ADMIN);
         settings.compute(
-                "sasl.jaas.config", (name, jaas) -> String.valueOf(jaas).replace("secret", "guess"));
+                "sasl.jaas.config", (_, jaas) -> String.valueOf(jaas).replace("secret", "guess"));
         try (Admin admin = Admin.create(settings)) {
             assertThatThrownBy(() -> admin.listTopics().names().get())
                     .hasCauseInstanceOf(SaslAuthenticationException.class);

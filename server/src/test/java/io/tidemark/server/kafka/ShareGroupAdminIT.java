@@ -129,7 +129,7 @@ final class ShareGroupAdminIT {
         Received received = value(queues.receive(
                 QUEUE,
                 new Acknowledgements(List.of(), Optional.empty()),
-                new PageLimits(3, 1_000, record -> 1, RequestDeadline.NONE)));
+                new PageLimits(3, 1_000, _ -> 1, RequestDeadline.NONE)));
         Acknowledgement accept = new Acknowledgement(
                 received.records().get(0).lock(), Acknowledgement.Type.ACCEPT, Optional.of(Set.of(0L, 2L)));
         value(queues.acknowledge(QUEUE, new Acknowledgements(List.of(accept), Optional.empty())));
@@ -239,7 +239,7 @@ final class ShareGroupAdminIT {
                                 .toList()),
                 new DescribeShareGroupOffsetsRequestData()
                         .setGroups(names.stream()
-                                .map(name -> offsetsOf("billing", "orders"))
+                                .map(_ -> offsetsOf("billing", "orders"))
                                 .toList()),
                 alter,
                 new DeleteShareGroupOffsetsRequestData()

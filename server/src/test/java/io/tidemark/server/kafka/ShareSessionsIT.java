@@ -105,7 +105,7 @@ final class ShareSessionsIT {
 
     private void append(int partition, int records, int valueBytes) throws IOException {
         SimpleRecord[] batch = IntStream.range(0, records)
-                .mapToObj(number -> new SimpleRecord(new byte[valueBytes]))
+                .mapToObj(_ -> new SimpleRecord(new byte[valueBytes]))
                 .toArray(SimpleRecord[]::new);
         ProduceRequestData request =
                 new ProduceRequestData().setAcks((short) -1).setTimeoutMs(LONG_WAIT_MS);

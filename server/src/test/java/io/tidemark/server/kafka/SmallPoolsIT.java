@@ -284,7 +284,7 @@ final class SmallPoolsIT {
     @Test
     void smallFetchIsAnsweredWhileStalledConsumersWantAllTheMemory() throws IOException {
         try (KafkaProducer<String, String> producer = server.producer(Map.of("linger.ms", 0))) {
-            IntStream.range(0, 10).forEach(i -> {
+            IntStream.range(0, 10).forEach(_ -> {
                 var _ = producer.send(new ProducerRecord<>("big", "v".repeat(900_000)));
             });
             var _ = producer.send(new ProducerRecord<>("small", "v"));

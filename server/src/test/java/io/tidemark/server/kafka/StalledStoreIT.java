@@ -77,13 +77,13 @@ final class StalledStoreIT {
     }
 
     private void stallCallOf(String method) {
-        calls.beforeFirst(call -> isIn(method), () -> ConditionWaiter.open(answer));
+        calls.beforeFirst(_ -> isIn(method), () -> ConditionWaiter.open(answer));
         ConditionWaiter.holds("the call is stalled", calls::triggered);
     }
 
     private void awaitCallsOf(String method, int count) {
         CountDownLatch left = new CountDownLatch(count);
-        calls.afterEach(call -> {
+        calls.afterEach(_ -> {
             if (isIn(method)) {
                 left.countDown();
             }

@@ -161,7 +161,7 @@ final class StoreFaultsIT {
         /** Starts the fault at this store call, counted from now. */
         void injectAt(int number, FaultInjector faults) {
             AtomicInteger calls = new AtomicInteger();
-            faults.withCause(cause).loseIf(call -> {
+            faults.withCause(cause).loseIf(_ -> {
                 int current = calls.incrementAndGet();
                 if (current == number) {
                     return Optional.of(loss);
@@ -256,7 +256,7 @@ final class StoreFaultsIT {
                     new TestProcess(
                                     new InterceptedObjectStore(store.objects(), faults),
                                     items,
-                                    new RuntimeEnvironment(clock, new SecureRandom(), pause -> {}, threads))
+                                    new RuntimeEnvironment(clock, new SecureRandom(), _ -> {}, threads))
                             .services(),
                     TestServer.CLUSTER_ID,
                     SETTINGS,

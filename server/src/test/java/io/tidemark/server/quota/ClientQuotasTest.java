@@ -35,7 +35,7 @@ final class ClientQuotasTest {
 
     private ClientQuotas start(boolean isAlone) {
         FaultInjector calls =
-                new FaultInjector().beforeEach((call, number) -> storeCalls++).fail(call -> isStoreDown);
+                new FaultInjector().beforeEach((_, _) -> storeCalls++).fail(_ -> isStoreDown);
         long bytes = 2L * COUNTERS * (QuotaMeter.COUNTER_BYTES + 100);
         return new ClientQuotas(
                 new QuotaStore(stores.items(calls), stores.environment()), isAlone, bytes, workers::add, time);

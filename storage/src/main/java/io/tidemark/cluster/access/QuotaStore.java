@@ -62,8 +62,8 @@ public final class QuotaStore {
         Map<Map<String, String>, Map<String, Long>> rates = new LinkedHashMap<>(stored.rates());
         for (Alteration alteration : alterations) {
             Map<String, Long> own = new HashMap<>(rates.getOrDefault(alteration.entity(), Map.of()));
-            alteration.rates().forEach((quota, rate) -> own.compute(quota, (name, old) -> rate.orElse(null)));
-            rates.compute(alteration.entity(), (entity, old) -> own.isEmpty() ? null : own);
+            alteration.rates().forEach((quota, rate) -> own.compute(quota, (_, _) -> rate.orElse(null)));
+            rates.compute(alteration.entity(), (_, _) -> own.isEmpty() ? null : own);
         }
         boolean isDone =
                 rates.equals(stored.rates()) || put(new QuotaItem(stored.revision() + 1, rates).encode(), stored);

@@ -35,7 +35,7 @@ final class CompactionTransactionTracker {
      */
     CompactionTransactionTracker(List<AbortedTransaction> aborts, Set<Long> openProducers) {
         this.openProducers = new HashSet<>(openProducers);
-        aborts.forEach(each -> aborted.computeIfAbsent(each.producerId(), id -> new TreeMap<>())
+        aborts.forEach(each -> aborted.computeIfAbsent(each.producerId(), _ -> new TreeMap<>())
                 .put(each.firstOffset(), each.markerOffset()));
     }
 

@@ -73,7 +73,7 @@ public final class LogCompactor {
                     .filter(due -> !due.isAfter(task.now()))
                     .isPresent();
             return isDue && hasWaited(outcome) ? runForTombstones(task) : outcome;
-        } catch (SegmentsJoinedException e) {
+        } catch (SegmentsJoinedException _) {
             return new CompactionOutcome.Overtaken("segments were joined concurrently");
         } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
@@ -90,7 +90,7 @@ public final class LogCompactor {
         }
         try {
             return readNextPassDueSince(task);
-        } catch (StalePartitionHeadException | StoreUnavailableException e) {
+        } catch (StalePartitionHeadException | StoreUnavailableException _) {
             // The next run reports it.
             return Optional.empty();
         }

@@ -46,7 +46,7 @@ final class OutdatedRecordRemover {
     private static long horizon(Instant now, Duration deleteRetention) {
         try {
             return Math.addExact(now.toEpochMilli(), deleteRetention.toMillis());
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return Long.MAX_VALUE;
         }
     }
@@ -92,7 +92,7 @@ final class OutdatedRecordRemover {
             return Optional.empty();
         }
         return BatchCompactor.compact(
-                marker, (offset, key, hasValue) -> CompactionDecision.KEEP_UNTIL_HORIZON, horizonMs);
+                marker, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, horizonMs);
     }
 
     /** Returns whether {@link #apply} has found a transaction marker at this offset, and has kept it. */

@@ -127,7 +127,7 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
     private static Instant plus(long timeMs, Duration lag) {
         try {
             return Instant.ofEpochMilli(Math.addExact(timeMs, lag.toMillis()));
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return Instant.ofEpochMilli(Long.MAX_VALUE);
         }
     }

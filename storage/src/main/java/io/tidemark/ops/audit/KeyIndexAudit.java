@@ -44,21 +44,21 @@ record KeyIndexAudit(ItemStore items, ObjectStore objects, PartitionUnderAudit p
     private static void unlessLogIsUnreadable(Runnable check) {
         try {
             check.run();
-        } catch (StalePartitionHeadException | CorruptBatchException | UnreadableItemException e) {
+        } catch (StalePartitionHeadException | CorruptBatchException | UnreadableItemException _) {
             // Maintenance has just moved these records, or the audit of the log has reported them.
         }
     }
 
     private void check(KeyFile file) {
         try {
-            KeyFileReader reader = new KeyFileReader(objects, partition.id(), file, bytes -> {});
+            KeyFileReader reader = new KeyFileReader(objects, partition.id(), file, _ -> {});
             long next = Math.max(file.from(), partition.offsets().low());
             while (next < file.end()) {
                 SegmentKeys keys = new SegmentKeys(items, objects, partition.id(), HeapShare.MAINTENANCE_TABLE.bytes());
-                next = keys.read(next, file.end(), read -> true);
+                next = keys.read(next, file.end(), _ -> true);
                 firstLacking(keys.sorted(), reader.entriesFrom(0)).ifPresent(entry -> lacks(file.offsetOf(entry)));
             }
-        } catch (UnreadableKeyFileException e) {
+        } catch (UnreadableKeyFileException _) {
             String key = KeyFile.objectKey(partition.id(), file.id());
             if (!objects.list(key, "", 1).isEmpty()) {
                 findings.add(AuditRule.KEY_INDEX_IS_CORRECT, partition.name(), "the key file " + key + " is damaged");

@@ -119,7 +119,7 @@ final class OrphanObjectAudit {
                     .map(OrphanSweepCursor::decode)
                     .filter(cursor -> cursor.begunAt().toEpochMilli() >= oldestAllowedMs)
                     .isEmpty();
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             return true;
         }
     }

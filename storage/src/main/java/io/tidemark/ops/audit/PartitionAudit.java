@@ -110,7 +110,7 @@ record PartitionAudit(
         Optional<Long> begin;
         try {
             begin = SegmentFinder.containing(items, partition.id(), offset).map(LogSegment::beginOffset);
-        } catch (UnreadableItemException e) {
+        } catch (UnreadableItemException _) {
             // The walk through the segments reports it.
             begin = Optional.empty();
         }

@@ -283,7 +283,7 @@ public final class LogCopy {
                 purges.stream()
                         .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
                         .collect(Collectors.toMap(PendingTopicPurge::topic, PendingTopicPurge::partitionCount)),
-                (partition, page) -> deleteUnlessInSource(page));
+                (_, page) -> deleteUnlessInSource(page));
         Set<ItemWithKey> wanted = Set.copyOf(survey.purgeEntries());
         mark.requireUnchanged();
         target.delete(purges.stream().filter(entry -> !wanted.contains(entry)).toList());
@@ -324,7 +324,7 @@ public final class LogCopy {
         written.add(survey.topicItems());
         AtomicBoolean hasOtherWriter =
                 new AtomicBoolean(!target.putMissing(survey.purgeEntries()).isEmpty());
-        source.readToWrite(survey.partitions(), (partition, page) -> {
+        source.readToWrite(survey.partitions(), (_, page) -> {
             written.add(page);
             if (!page.isEmpty()) {
                 mark.requireUnchanged();
@@ -336,7 +336,7 @@ public final class LogCopy {
         });
         long expected = survey.fingerprint().value();
         AtomicBoolean lacksItems = new AtomicBoolean();
-        LogItems.PageVisitor compare = (partition, page) -> {
+        LogItems.PageVisitor compare = (_, page) -> {
             // The first page has the topics, which are still in their purge entries.
             if (!page.equals(survey.topicItems())
                     && !target.hasAll(page.stream().map(Arrival::of).toList())) {

@@ -353,7 +353,7 @@ public final class Cutover {
     private void endTransactions() {
         transactions.forEach(transaction -> transaction
                 .startedAt()
-                .ifPresent(open -> transactions.initProducer(InitProducerIdParameters.begin(
+                .ifPresent(_ -> transactions.initProducer(InitProducerIdParameters.begin(
                         Optional.of(transaction.transactionalId()), Duration.ofMinutes(1)))));
         TransactionItem.ranges(ITEMS_PER_QUERY)
                 .forEach(range -> forEach(items, range, entry -> {

@@ -147,7 +147,7 @@ public final class LogRepair {
                 if (plans == MAX_PLANS) {
                     throw new RepairException(name + ": " + e.getMessage() + ". Run the command again.");
                 }
-            } catch (DeadlineEnforcingItemStore.RunTooOldException e) {
+            } catch (DeadlineEnforcingItemStore.RunTooOldException _) {
                 throw new RepairException("one segment of " + name + " took over an hour. Run the command again.");
             }
         }
@@ -158,7 +158,7 @@ public final class LogRepair {
         try {
             requireSameHistory(table, oldTable, new BucketOwnership(bucket, table));
             return true;
-        } catch (RepairException e) {
+        } catch (RepairException _) {
             return false;
         }
     }

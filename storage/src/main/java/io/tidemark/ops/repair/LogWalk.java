@@ -125,7 +125,7 @@ final class LogWalk {
                     .filter(all -> IntStream.range(0, ranges.size())
                             .allMatch(i -> all.get(i).get(0).baseOffset()
                                     == ranges.get(i).baseOffset()));
-        } catch (StalePartitionHeadException | CorruptBatchException e) {
+        } catch (StalePartitionHeadException | CorruptBatchException _) {
             return Optional.empty();
         }
     }
@@ -164,7 +164,7 @@ final class LogWalk {
                     .get(segment.objectKey(partition), segment.storedBytes() - 1, 2)
                     .filter(end -> end.size() == 1)
                     .isPresent();
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             return false;
         }
     }

@@ -196,7 +196,7 @@ final class RetiredTable extends ForwardingItemStore {
     @Override
     public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
         Map<ItemKey, Item> found = new HashMap<>(table.getAll(keys));
-        found.replaceAll((key, item) -> asItWas(item));
+        found.replaceAll((_, item) -> asItWas(item));
         return found;
     }
 

@@ -65,7 +65,7 @@ public record TableRestore(String table, String purpose, Instant time) {
             Instant time = IN_NAME.parse(newTable.substring(newTable.lastIndexOf('-') + 1), Instant::from);
             return Optional.of(new TableRestore(table, purpose, time))
                     .filter(restore -> restore.newTable().equals(newTable));
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }
@@ -103,7 +103,7 @@ public record TableRestore(String table, String purpose, Instant time) {
     public Optional<Long> bringBackObjects(
             Backups backups, boolean withTables, Executor executor, LongConsumer progress) {
         // These are back already, so this call only finds out whether the bucket has versions.
-        Optional<Long> marks = backups.removeDeleteMarkers(BucketMark.KEY_PREFIX, time, count -> {});
+        Optional<Long> marks = backups.removeDeleteMarkers(BucketMark.KEY_PREFIX, time, _ -> {});
         List<String> prefixes = new ArrayList<>(withTables ? List.of("tables/") : List.of());
         IntStream.range(0, 16).forEach(digit -> prefixes.add(LogSegment.KEY_PREFIX + Integer.toHexString(digit)));
         IntStream.range(0, ObjectId.PREFIX_COUNT).forEach(number -> prefixes.add(ObjectId.keyPrefix(number)));

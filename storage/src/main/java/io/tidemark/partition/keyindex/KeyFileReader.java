@@ -113,7 +113,7 @@ public final class KeyFileReader {
         Optional<Bytes> found;
         try {
             found = objects.get(key, position, length);
-        } catch (CorruptBatchException e) {
+        } catch (CorruptBatchException _) {
             // A local store checks its objects itself.
             found = Optional.empty();
         }

@@ -85,7 +85,7 @@ public final class SegmentKeys {
                 }
             }
             return true;
-        } catch (CorruptBatchException | StalePartitionHeadException e) {
+        } catch (CorruptBatchException | StalePartitionHeadException _) {
             if (items.get(LogSegment.key(partition, segment.beginOffset()))
                     .filter(item -> LogSegment.refersTo(item, segment.object()))
                     .isEmpty()) {

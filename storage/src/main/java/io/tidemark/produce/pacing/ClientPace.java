@@ -236,7 +236,7 @@ public final class ClientPace {
             held.removeFirst()
                     .bytes()
                     .forEach((partition, bytes) ->
-                            heldBytes.computeIfPresent(partition, (id, sum) -> sum > bytes ? sum - bytes : null));
+                            heldBytes.computeIfPresent(partition, (_, sum) -> sum > bytes ? sum - bytes : null));
         }
     }
 

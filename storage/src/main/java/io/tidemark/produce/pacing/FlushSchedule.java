@@ -269,7 +269,7 @@ public final class FlushSchedule {
             }
             timer.after(Duration.ofMillis(dueMs - nowMs), () -> flushEarly(dueMs));
         }
-        earlyFlushes.computeIfAbsent(dueMs, time -> new ArrayList<>()).add(makeDue);
+        earlyFlushes.computeIfAbsent(dueMs, _ -> new ArrayList<>()).add(makeDue);
     }
 
     private void flushEarly(long dueMs) {

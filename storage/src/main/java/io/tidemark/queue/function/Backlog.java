@@ -95,7 +95,7 @@ final class Backlog {
     /** @param offsets how many were taken; 0 if the partition has none left */
     void took(int partition, int offsets) {
         lastTurns.put(partition, ++turns);
-        due.computeIfPresent(partition, (same, count) -> offsets > 0 && count > offsets ? count - offsets : null);
+        due.computeIfPresent(partition, (_, count) -> offsets > 0 && count > offsets ? count - offsets : null);
     }
 
     /** A redrive has one call at a time. This gives it the next turn before the next scan does. */
@@ -109,6 +109,6 @@ final class Backlog {
 
     void failed(int partition, long nowMs) {
         took(partition, 0);
-        failures.merge(partition, new Failures(1, nowMs), (old, one) -> new Failures(old.count() + 1, nowMs));
+        failures.merge(partition, new Failures(1, nowMs), (old, _) -> new Failures(old.count() + 1, nowMs));
     }
 }

@@ -153,7 +153,7 @@ final class DeadLetterReader {
     private void collect(FetchedBatches fetched) {
         for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
             // A dead letter that is too large to read has no headers here, so it counts as one of another queue.
-            batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, isTooLarge) -> take(batch, record));
+            batch.visit(HeapShare.LARGEST_PIECE_BYTES, (record, _) -> take(batch, record));
             if (isOver) {
                 return;
             }

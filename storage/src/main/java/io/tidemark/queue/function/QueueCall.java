@@ -66,12 +66,12 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
             if (response instanceof Response.Unavailable refusal && !refusal.isHandledOrFailed(i)) {
                 returned.add(offset);
             } else {
-                offsets.computeIfAbsent(verdict(response, i), first -> new HashSet<>())
+                offsets.computeIfAbsent(verdict(response, i), _ -> new HashSet<>())
                         .add(offset);
             }
         }
         tooLarge.forEach(offset ->
-                offsets.computeIfAbsent(TOO_LARGE, first -> new HashSet<>()).add(offset));
+                offsets.computeIfAbsent(TOO_LARGE, _ -> new HashSet<>()).add(offset));
         settlement.giveBack(lock, returned);
         offsets.forEach((verdict, named) ->
                 settlement.add(new Acknowledgement(lock, verdict.type(), Optional.of(named), verdict.reason())));

@@ -128,7 +128,7 @@ public final class QueueFunctionService {
                         group -> group.config()
                                 .altered(group.config().notSetAmong(QueueAdmin.SAFE_DEFAULTS))
                                 .map(group::withConfig))
-                .then(configured -> save(queue, stored, settings, first))
+                .then(_ -> save(queue, stored, settings, first))
                 .map(isNew -> {
                     touchHeads(queue);
                     return isNew;
@@ -147,7 +147,7 @@ public final class QueueFunctionService {
         return own.or(() -> store.find(queue))
                 .flatMap(item ->
                         store.change(item, function -> function.with(settings).cleared()))
-                .map(changed -> ResultOrError.of(false))
+                .map(_ -> ResultOrError.of(false))
                 .orElseGet(() -> ResultOrError.failure(
                         KafkaError.REQUEST_TIMED_OUT, "Another request has deleted this function. Try again."));
     }

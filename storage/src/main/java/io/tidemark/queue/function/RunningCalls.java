@@ -79,7 +79,7 @@ final class RunningCalls implements AutoCloseable {
     private <T> Optional<CompletableFuture<T>> onThread(Supplier<T> task) {
         try {
             return Optional.of(CompletableFuture.supplyAsync(task, threads));
-        } catch (RejectedExecutionException | OutOfMemoryError e) {
+        } catch (RejectedExecutionException | OutOfMemoryError _) {
             return Optional.empty();
         }
     }

@@ -46,7 +46,7 @@ final class StartRule implements ConfigType {
         try {
             return Optional.of(Duration.parse(rule.substring(BY_DURATION.length())))
                     .filter(duration -> !duration.isNegative());
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

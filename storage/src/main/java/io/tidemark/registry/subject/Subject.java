@@ -66,7 +66,7 @@ public record Subject(String name, RegistrySettings settings, List<SubjectVersio
 
     /** Returns the live version with the highest number. */
     public Optional<SubjectVersion> latest() {
-        return liveVersions().stream().reduce((earlier, later) -> later);
+        return liveVersions().stream().reduce((_, later) -> later);
     }
 
     /** Returns the version with this number, even if it is soft-deleted. */
@@ -78,7 +78,7 @@ public record Subject(String name, RegistrySettings settings, List<SubjectVersio
     public Optional<SubjectVersion> liveVersionOf(UUID fingerprint) {
         return versions.stream()
                 .filter(version -> !version.deleted() && version.fingerprint().equals(fingerprint))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     public Subject with(RegistrySettings newSettings) {

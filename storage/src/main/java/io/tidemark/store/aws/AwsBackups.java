@@ -68,7 +68,7 @@ public final class AwsBackups implements Backups {
                 return status == TableStatus.CREATING || status == TableStatus.DELETING
                         ? TableState.CHANGING
                         : TableState.READY;
-            } catch (ResourceNotFoundException e) {
+            } catch (ResourceNotFoundException _) {
                 return TableState.MISSING;
             }
         });

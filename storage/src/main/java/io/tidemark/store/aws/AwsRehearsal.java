@@ -38,7 +38,7 @@ public final class AwsRehearsal implements AutoCloseable {
     public AwsRehearsal(AwsSettings settings, RandomGenerator random) {
         this.settings = settings;
         this.replies = new CannedAwsReplies(settings.table());
-        this.aws = new AwsStores(settings, random, maxIdle -> replies, Optional.of(NO_CREDENTIALS));
+        this.aws = new AwsStores(settings, random, _ -> replies, Optional.of(NO_CREDENTIALS));
     }
 
     /** Takes the network and the credentials from the client of another service. */
@@ -66,7 +66,7 @@ public final class AwsRehearsal implements AutoCloseable {
     /** A proxy also repeats a method that the interface gets later, and that has a default. */
     private <T> T repeating(Class<T> type, T data, T onAws) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     try {
                         return repeat(method, arguments == null ? new Object[0] : arguments, data, onAws);
                     } catch (InvocationTargetException e) {

@@ -52,7 +52,7 @@ public final class NativeCipher extends Provider {
             Security.insertProviderAt(load(System.getProperty("os.name") + " " + System.getProperty("os.arch")), 1);
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             Throwable reason =
-                    Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (outer, inner) -> inner);
+                    Stream.iterate(e, Objects::nonNull, Throwable::getCause).reduce(e, (_, inner) -> inner);
             LOG.warn(
                     "the native cipher cannot be loaded, so large reads and writes are slower, reason={}",
                     reason.toString());

@@ -69,7 +69,7 @@ final class S3ObjectStore implements ObjectStore {
         return bucket.read(READ_PERMISSIONS, request, () -> {
             try {
                 return Optional.of(bucket.s3().getObject(request.build(), (head, body) -> read(head, body, length)));
-            } catch (NoSuchKeyException e) {
+            } catch (NoSuchKeyException _) {
                 return Optional.empty();
             } catch (S3Exception e) {
                 if (e.statusCode() == RANGE_NOT_SATISFIABLE) {

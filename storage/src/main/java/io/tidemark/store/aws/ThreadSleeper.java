@@ -9,7 +9,7 @@ final class ThreadSleeper implements RuntimeEnvironment.Sleeper {
     public void sleep(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -137,7 +137,7 @@ final class DataDirectoryLock implements AutoCloseable {
         try {
             FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
             return lock != null && lock.isValid();
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return false;
         }
     }

@@ -111,7 +111,7 @@ public final class DirectoryRestore {
         try {
             return Optional.of(root)
                     .filter(EmbeddedStore::isIn)
-                    .map(locked -> EmbeddedStore.of(DataDirectory.open(locked, () -> {}, opened -> {})));
+                    .map(locked -> EmbeddedStore.of(DataDirectory.open(locked, () -> {}, _ -> {})));
         } catch (DataDirectoryException e) {
             if (e.isDamage()) {
                 return Optional.empty();

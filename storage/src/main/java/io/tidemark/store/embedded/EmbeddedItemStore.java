@@ -346,7 +346,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             throw new StoreUnavailableException(
                     failure.effect(), failure.kind(), String.valueOf(failure.getMessage()), failure);
         };
-        return group.stream().map(write -> supplier).toList();
+        return group.stream().map(_ -> supplier).toList();
     }
 
     /**

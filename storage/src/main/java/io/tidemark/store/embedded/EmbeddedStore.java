@@ -56,7 +56,7 @@ public final class EmbeddedStore implements AutoCloseable {
      *     release wrote it
      */
     public static EmbeddedStore openReadOnly(Path path) {
-        return of(DataDirectory.open(DataDirectoryLock.lockForReading(path), directory -> {}));
+        return of(DataDirectory.open(DataDirectoryLock.lockForReading(path), _ -> {}));
     }
 
     static EmbeddedStore of(DataDirectory directory) {

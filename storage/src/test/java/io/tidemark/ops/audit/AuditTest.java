@@ -254,7 +254,7 @@ final class AuditTest extends AuditTestLog {
     @Test
     void auditReportsNoErrorIfPartitionChangesDuringTheAudit() {
         FaultInjector watched = new FaultInjector();
-        watched.beforeEach((call, number) -> {
+        watched.beforeEach((_, number) -> {
             if (number % 5 == 0 && number < 60) {
                 env.append(topic, 0, 3_000 + number);
             }

@@ -53,7 +53,7 @@ final class CopyMarkTest {
     void answerThatArrivesAfterAnotherPauseIsNotTrusted() {
         AtomicBoolean pausesNow = new AtomicBoolean();
         CopyMark mark = begin(
-                new FaultInjector().afterEach(call -> {
+                new FaultInjector().afterEach(_ -> {
                     if (pausesNow.getAndSet(false)) {
                         takeOver();
                     }

@@ -139,7 +139,7 @@ final class LogCopyTest {
                 from,
                 new LogCopy.Stores(target.objects(writes), table(writes), "bucket"),
                 target.environment(),
-                (step, total) -> done -> {},
+                (_, _) -> _ -> {},
                 maxKeys);
     }
 
@@ -307,7 +307,7 @@ final class LogCopyTest {
     @Test
     void itemThatTheSourceHasDeletedSinceAStoppedRunLeavesTheTarget() {
         source.items().put(REVOKED, REVOKED_ITEM, List.of());
-        stopAt(call -> target.items().get(REVOKED).isPresent());
+        stopAt(_ -> target.items().get(REVOKED).isPresent());
         source.items().delete(REVOKED, List.of());
 
         copy(StoreInterceptor.NONE);
@@ -369,7 +369,7 @@ final class LogCopyTest {
             AtomicInteger calls = new AtomicInteger();
             Map<ItemKey, Item> beforeResume = new HashMap<>();
             List<String> objects = new ArrayList<>();
-            FaultInjector suspended = new FaultInjector().afterEach(call -> {
+            FaultInjector suspended = new FaultInjector().afterEach(_ -> {
                 if (calls.getAndIncrement() == at) {
                     copy(StoreInterceptor.NONE);
                     target.process().topics().delete(deleted.name());
@@ -756,7 +756,7 @@ final class LogCopyTest {
         try (EmbeddedStore stored = EmbeddedStore.open(sample.data())) {
             SubscriptionService subscriptions =
                     new TestProcess(stored.objects(), stored.items(), source.environment()).subscriptions();
-            Subscription first = subscriptions.listAll(name -> true).get(0);
+            Subscription first = subscriptions.listAll(_ -> true).get(0);
             subscriptions.seekToTime(first.topic(), first.name().value(), 0, _ -> true);
             TestEnvironment.value(
                     subscriptions.resume(first.topic(), first.name().value()));
@@ -778,7 +778,7 @@ final class LogCopyTest {
 
             LogCopy.Summary summary = copy(
                     from,
-                    new FaultInjector().beforeEach((call, number) -> {
+                    new FaultInjector().beforeEach((call, _) -> {
                         if (call.isWrite() && !call.key().startsWith("D#")) {
                             target.passes(DAY);
                             functions.maintain(DUE);

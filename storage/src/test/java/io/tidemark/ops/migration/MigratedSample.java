@@ -47,7 +47,7 @@ public final class MigratedSample {
         this.objects = objects;
         this.items = items;
         this.clock = sample.clock();
-        this.environment = new RuntimeEnvironment(clock, new Random(27), pause -> {}, Runnable::run);
+        this.environment = new RuntimeEnvironment(clock, new Random(27), _ -> {}, Runnable::run);
         this.api = new JavaApi(new TestProcess(objects, items, environment));
     }
 
@@ -167,7 +167,7 @@ public final class MigratedSample {
 
     /** Adds segments until those of the release are joined. Call it after {@link #assertMaintenanceGoesOn}. */
     void assertJoinsChangeNoAnswer() {
-        migration().run(Migration.Mode.UNPACED, progress -> {});
+        migration().run(Migration.Mode.UNPACED, _ -> {});
         List<String> topics =
                 List.of(SampleWriter.EVENTS, SampleWriter.PRICES, SampleWriter.ORDERS, SampleWriter.PAYMENTS);
         api.maintain(List.of("join"), topics);

@@ -93,7 +93,7 @@ class MigrationTest {
         ItemStore items = layout1();
         EmbeddedStore sample =
                 EmbeddedStore.openReadOnly(ReleasedSample.stopped(1, directory).data());
-        FaultInjector beside = new FaultInjector().beforeEach((call, number) -> {
+        FaultInjector beside = new FaultInjector().beforeEach((_, _) -> {
             JavaApi api = new JavaApi(new TestProcess(sample.objects(), items, environment));
             Throwable failure = catchThrowable(() ->
                     assertThat(api.lookUp(SampleWriter.ORDERS, 0, -2, false)).contains(0L));
@@ -179,7 +179,7 @@ class MigrationTest {
         ItemStore items = layout1();
         ItemKey head = firstHead();
         FaultInjector oldProcess = new FaultInjector()
-                .beforeEach((call, number) -> items.update(
+                .beforeEach((_, _) -> items.update(
                         head,
                         ItemUpdate.builder().add(AttributePath.of("floor"), 1).build()));
 
@@ -227,7 +227,7 @@ class MigrationTest {
     }
 
     private Migration.Result run(ItemStore items, FaultInjector faults, Mode mode) {
-        return new Migration(new InterceptedItemStore(items, faults), environment).run(mode, progress -> {});
+        return new Migration(new InterceptedItemStore(items, faults), environment).run(mode, _ -> {});
     }
 
     /** Returns the items under all keys that they have before or after the migration. */

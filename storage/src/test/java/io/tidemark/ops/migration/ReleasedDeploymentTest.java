@@ -60,7 +60,7 @@ final class ReleasedDeploymentTest {
         this.directory = directory;
         store = EmbeddedStore.open(directory.resolve("deployment"));
         clock = new ManualClock(Long.parseLong(Files.readString(directory.resolve("deployment-time.txt"))));
-        environment = new RuntimeEnvironment(clock, new Random(9), pause -> {}, Runnable::run);
+        environment = new RuntimeEnvironment(clock, new Random(9), _ -> {}, Runnable::run);
     }
 
     @Test
@@ -142,7 +142,7 @@ final class ReleasedDeploymentTest {
                         new LogCopy.Stores(from.objects(), from.items(), ""),
                         new LogCopy.Stores(to.objects(), to.items(), ""),
                         environment,
-                        (step, total) -> done -> {})
+                        (_, _) -> _ -> {})
                 .run(true, _ -> {});
     }
 

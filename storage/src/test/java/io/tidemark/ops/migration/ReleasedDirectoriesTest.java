@@ -43,9 +43,9 @@ class ReleasedDirectoriesTest {
     void migratedDirectoryAnswersLikeItsReleaseAndWorkGoesOn(int layout, boolean killed) throws IOException {
         ReleasedSample sample =
                 killed ? ReleasedSample.killed(layout, directory) : ReleasedSample.stopped(layout, directory);
-        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
             Migration migration = new MigratedSample(sample, store.objects(), store.items()).migration();
-            assertThat(migration.run(Migration.Mode.UNPACED, progress -> {}).from())
+            assertThat(migration.run(Migration.Mode.UNPACED, _ -> {}).from())
                     .isEqualTo(layout);
             assertThat(migration.layout()).isEqualTo(StoreLayout.NEWEST);
         }
@@ -187,11 +187,11 @@ class ReleasedDirectoriesTest {
     @Test
     void maintenanceOfUnconvertedItemsDestroysNothing() throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(1, directory);
-        EmbeddedStore.openAndUpgrade(sample.data(), items -> {}).close();
+        EmbeddedStore.openAndUpgrade(sample.data(), _ -> {}).close();
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             ManualClock later = sample.clock();
             later.advance(Duration.ofDays(3));
-            RuntimeEnvironment environment = new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run);
+            RuntimeEnvironment environment = new RuntimeEnvironment(later, new Random(1), _ -> {}, Runnable::run);
             TestProcess log = new TestProcess(store.objects(), store.items(), environment);
 
             assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
@@ -199,7 +199,7 @@ class ReleasedDirectoriesTest {
                     .contains("run `tidemark migrate`");
 
             MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
-            migrated.migration().run(Migration.Mode.UNPACED, progress -> {});
+            migrated.migration().run(Migration.Mode.UNPACED, _ -> {});
             migrated.assertAnswersLikeItsRelease();
             migrated.assertWorkGoesOn();
         }
@@ -217,7 +217,7 @@ class ReleasedDirectoriesTest {
 
         assertThat(AllItems.in(sample.data())).containsEntry(StoreLayout.key(), StoreLayout.encode(5));
         assertThat(sample.data().resolve("manifest")).doesNotExist();
-        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
             assertThat(store.copyOfItemFiles())
                     .as("the files still had the old format")
                     .isPresent();
@@ -233,13 +233,13 @@ class ReleasedDirectoriesTest {
         // The second round shows that the directory can be upgraded again.
         for (int round = 0; round < 2; round++) {
             Path copy;
-            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
                 MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
-                migrated.migration().run(Migration.Mode.UNPACED, progress -> {});
+                migrated.migration().run(Migration.Mode.UNPACED, _ -> {});
                 migrated.assertAnswersLikeItsRelease();
                 copy = store.copyOfItemFiles().orElseThrow();
             }
-            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
                 assertThat(store.copyOfItemFiles())
                         .as("a later start keeps the copy")
                         .isEmpty();

@@ -42,7 +42,7 @@ final class ReleasedErasuresTest {
         log = new TestProcess(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new Random(10), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(10), _ -> {}, Runnable::run));
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ class ReleasedJoinsAndKeysTest {
         api = new JavaApi(new TestProcess(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new Random(8), pause -> {}, Runnable::run)));
+                new RuntimeEnvironment(clock, new Random(8), _ -> {}, Runnable::run)));
     }
 
     @Test
@@ -170,7 +170,7 @@ class ReleasedJoinsAndKeysTest {
                 new RangeSelection(new TopicName(topic), Set.of(), TimeRange.ALL, IsolationLevel.READ_COMMITTED);
         RecordFilter filter = RecordFilter.ofKey(Bytes.utf8("key " + key));
         RangeQuery query = new RangeQuery(all, Optional.of(filter), RangeQuery.Order.TIME, false);
-        PageLimits limits = new PageLimits(2, 1 << 20, record -> 100, RequestDeadline.NONE);
+        PageLimits limits = new PageLimits(2, 1 << 20, _ -> 100, RequestDeadline.NONE);
         List<String> values = new ArrayList<>();
         Optional<String> token = Optional.empty();
         do {

@@ -167,7 +167,7 @@ class ReleasedRaiseTest {
                             new LogCopy.Stores(source.objects(), new InterceptedItemStore(source.items(), reads), ""),
                             new LogCopy.Stores(target.objects(), target.items(), ""),
                             environment(sample.clock()),
-                            (step, total) -> done -> {})
+                            (_, _) -> _ -> {})
                     .run(true, _ -> {});
 
             assertThat(summary.audit().findings()).isEmpty();
@@ -182,7 +182,7 @@ class ReleasedRaiseTest {
     @Test
     void layout1RefusesEachWriteAndIsNotRaised() throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(1, directory);
-        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
             TestProcess log = new TestProcess(store.objects(), store.items(), environment(sample.clock()));
 
             assertThatThrownBy(() -> log.topics().create(new NewTopic("new", Optional.empty(), Map.of())))
@@ -199,7 +199,7 @@ class ReleasedRaiseTest {
     }
 
     private static RuntimeEnvironment environment(Clock clock) {
-        return new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
+        return new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run);
     }
 
     private static ReleasedSample sample(String release, Path into) throws IOException {

@@ -38,7 +38,7 @@ final class ReleasedRestoreTest {
         table = ReleasedDeploymentTest.asTable(store.items(), "orders-restored");
         clock = new ManualClock(Long.parseLong(Files.readString(directory.resolve("deployment-time.txt"))));
         log = new TestProcess(
-                store.objects(), table, new RuntimeEnvironment(clock, new Random(11), pause -> {}, Runnable::run));
+                store.objects(), table, new RuntimeEnvironment(clock, new Random(11), _ -> {}, Runnable::run));
     }
 
     @Test

@@ -40,7 +40,7 @@ class ReleasedTablesOnAwsIT {
             }
             MigratedSample migrated = new MigratedSample(sample, stores.objects(), stores.items());
 
-            Migration.Result result = migrated.migration().run(Migration.Mode.PACED, progress -> {});
+            Migration.Result result = migrated.migration().run(Migration.Mode.PACED, _ -> {});
 
             assertThat(result.from()).isEqualTo(layout);
             assertThat(result.damaged()).isEmpty();

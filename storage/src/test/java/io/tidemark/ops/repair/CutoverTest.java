@@ -584,7 +584,7 @@ final class CutoverTest {
     }
 
     private static PageLimits limits() {
-        return new PageLimits(100, 4 << 20, record -> 100, RequestDeadline.NONE);
+        return new PageLimits(100, 4 << 20, _ -> 100, RequestDeadline.NONE);
     }
 
     private static ScramCredential credential(int salt) {
@@ -604,7 +604,7 @@ final class CutoverTest {
     private static ResultOrError<BatchAppendResult> write(
             TestProcess process, Optional<ProducerEpoch> transaction, int sequence) {
         return process.produce(new ProduceRequest(
-                        transaction.map(any -> "t"), List.of(new PartitionBatch(ORDERS, batch(transaction, sequence)))))
+                        transaction.map(_ -> "t"), List.of(new PartitionBatch(ORDERS, batch(transaction, sequence)))))
                 .get(0);
     }
 
@@ -632,6 +632,6 @@ final class CutoverTest {
                 .produce(
                         request,
                         new WriteCondition(WriteCondition.Scope.KEY, Map.of(), Optional.of(end), Optional.empty()),
-                        bytes -> {});
+                        _ -> {});
     }
 }

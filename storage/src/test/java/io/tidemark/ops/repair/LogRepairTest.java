@@ -189,22 +189,22 @@ final class LogRepairTest {
         RestorableLog restored = fridaysTable();
         FaultInjector calls = new FaultInjector();
 
-        assertThat(restored.repairer(fromLive, calls).survey(topic -> {}).plans())
+        assertThat(restored.repairer(fromLive, calls).survey(_ -> {}).plans())
                 .hasSize(1);
-        assertThat(live.repairer(ALONE, calls).survey(topic -> {}).plans()).isEmpty();
+        assertThat(live.repairer(ALONE, calls).survey(_ -> {}).plans()).isEmpty();
 
         assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
     }
 
     @Test
     void blockOfTheOldTableIsReadOnceForAllItsHoles() {
-        IntStream.range(0, 40).forEach(i -> live.append(LARGE, "k"));
+        IntStream.range(0, 40).forEach(_ -> live.append(LARGE, "k"));
         RestorableLog restored = live.restoreAs("restored");
         live.live(4);
         FaultInjector calls = new FaultInjector();
 
         assertThat(restored.repairer(fromLive, calls)
-                        .survey(topic -> {})
+                        .survey(_ -> {})
                         .plans()
                         .get(0)
                         .recoveredRecords())
@@ -329,7 +329,7 @@ final class LogRepairTest {
                 false,
                 live.environment());
 
-        assertThatThrownBy(() -> withEmptyBucket.survey(topic -> {})).hasMessageContaining("Check both names");
+        assertThatThrownBy(() -> withEmptyBucket.survey(_ -> {})).hasMessageContaining("Check both names");
     }
 
     @Test
@@ -338,16 +338,16 @@ final class LogRepairTest {
         LogRepair repair =
                 live.repairer(ALONE, new FaultInjector().fail(call -> call.key().startsWith("data/")));
 
-        assertThatThrownBy(() -> repair.survey(topic -> {})).isInstanceOf(StoreUnavailableException.class);
+        assertThatThrownBy(() -> repair.survey(_ -> {})).isInstanceOf(StoreUnavailableException.class);
     }
 
     @Test
     void smallObjectsThatAreMergedAndSweptDuringTheSurveyAreNotLost() {
-        IntStream.range(0, 3).forEach(i -> live.append(10, "k"));
+        IntStream.range(0, 3).forEach(_ -> live.append(10, "k"));
         FaultInjector calls = new FaultInjector()
                 .beforeFirst(call -> call.isForObjects() && !call.key().contains("owner"), () -> live.live(4));
 
-        assertThat(live.repairer(ALONE, calls).survey(topic -> {}).plans()).isEmpty();
+        assertThat(live.repairer(ALONE, calls).survey(_ -> {}).plans()).isEmpty();
         assertThat(calls.triggered()).isTrue();
     }
 
@@ -357,7 +357,7 @@ final class LogRepairTest {
         live.merge();
         live.env.items().delete(LogSegment.key(live.partition, 0), List.of());
 
-        LogRepair.Survey survey = live.repairer(ALONE, StoreInterceptor.NONE).survey(topic -> {});
+        LogRepair.Survey survey = live.repairer(ALONE, StoreInterceptor.NONE).survey(_ -> {});
 
         assertThat(survey.plans()).isEmpty();
         assertThat(survey.problems()).singleElement().asString().startsWith("orders-0: no item");
@@ -365,7 +365,7 @@ final class LogRepairTest {
 
     @Test
     void lossThatWasNotShownIsNotGivenUp() {
-        IntStream.range(0, 3).forEach(i -> live.append(LARGE, "k"));
+        IntStream.range(0, 3).forEach(_ -> live.append(LARGE, "k"));
         live.lose(2);
         RepairPlan shown = live.plans(ALONE).get(0);
         live.lose(1);
@@ -377,7 +377,7 @@ final class LogRepairTest {
 
     @Test
     void processThatWasSuspendedCommitsNoSegment() {
-        IntStream.range(0, 2).forEach(i -> live.append(LARGE, "k"));
+        IntStream.range(0, 2).forEach(_ -> live.append(LARGE, "k"));
         live.lose(1);
         RepairPlan plan = live.plans(ALONE).get(0);
         FaultInjector calls = new FaultInjector()
@@ -433,7 +433,7 @@ final class LogRepairTest {
 
     /** A merge has stored its segment, and stopped before it updated the head. */
     private LogSegment stopMerge() {
-        IntStream.range(0, 3).forEach(i -> live.append(LARGE, "k"));
+        IntStream.range(0, 3).forEach(_ -> live.append(LARGE, "k"));
         live.passes(Duration.ofHours(25));
         live.run(StoreInterceptor.NONE, MaintenanceStepName.SEAL);
         live.run(new FaultInjector().fail(StoreCall::isHeadUpdate), MaintenanceStepName.MERGE);

@@ -52,7 +52,7 @@ final class RepairRulesTest {
     }
 
     private void append(int batches) {
-        IntStream.range(0, batches).forEach(i -> live.append(LARGE, "k"));
+        IntStream.range(0, batches).forEach(_ -> live.append(LARGE, "k"));
     }
 
     private void seal() {
@@ -168,7 +168,7 @@ final class RepairRulesTest {
                 false,
                 live.environment());
 
-        assertThatThrownBy(() -> repair.survey(topic -> {})).hasMessageContaining("Check both names");
+        assertThatThrownBy(() -> repair.survey(_ -> {})).hasMessageContaining("Check both names");
     }
 
     @Test
@@ -220,7 +220,7 @@ final class RepairRulesTest {
         }
         AtomicInteger writes = new AtomicInteger();
 
-        repair(new FaultInjector().beforeEach((call, number) -> {
+        repair(new FaultInjector().beforeEach((call, _) -> {
             if (call.isWrite() && call.key().endsWith(" C") && writes.incrementAndGet() == write) {
                 SwapItem.read(live.env.items(), live.partition).write(live.env.items(), live.partition, new Random(9));
             }

@@ -151,7 +151,7 @@ final class RestorableLog {
     }
 
     List<RepairPlan> plans(Optional<RestorableLog> old) {
-        LogRepair.Survey survey = repairer(old, StoreInterceptor.NONE).survey(topic -> {});
+        LogRepair.Survey survey = repairer(old, StoreInterceptor.NONE).survey(_ -> {});
         assertThat(survey.problems()).isEmpty();
         return survey.plans();
     }
@@ -216,7 +216,7 @@ final class RestorableLog {
     }
 
     void appendIn(ProducerEpoch transaction, int valueBytes, String key) {
-        List<Long> offsets = open.computeIfAbsent(transaction, begun -> new ArrayList<>());
+        List<Long> offsets = open.computeIfAbsent(transaction, _ -> new ArrayList<>());
         Bytes batch = BatchWriter.write(
                 List.of(record(key, valueBytes)),
                 CompressionCodec.UNCOMPRESSED,
@@ -380,7 +380,7 @@ final class RestorableLog {
         Optional<String> token = Optional.empty();
         do {
             RangePage page = TestEnvironment.value(
-                    reader.readRange(query, token, new PageLimits(7, 4 << 20, record -> 100, RequestDeadline.NONE)));
+                    reader.readRange(query, token, new PageLimits(7, 4 << 20, _ -> 100, RequestDeadline.NONE)));
             page.records().forEach(found -> records.add(found.record()));
             token = page.nextToken();
         } while (token.isPresent());
@@ -449,7 +449,7 @@ final class RestorableLog {
                 new LogCopy.Stores(bucket(StoreInterceptor.NONE), table(StoreInterceptor.NONE), ""),
                 new LogCopy.Stores(target.objects(), target.items(), ""),
                 environment(),
-                (step, total) -> done -> {});
+                (_, _) -> _ -> {});
         assertThat(copy.run(true, _ -> {}).audit().findings()).isEmpty();
     }
 }

@@ -251,7 +251,7 @@ final class RestoreSimulationTest {
         };
         FaultInjector kill = stop == FaultInjector.Stop.AFTER
                 ? new FaultInjector().afterEach(killer)
-                : new FaultInjector().beforeEach((call, number) -> killer.accept(call));
+                : new FaultInjector().beforeEach((call, _) -> killer.accept(call));
         try {
             work.accept(kill);
             return false;
@@ -282,7 +282,7 @@ final class RestoreSimulationTest {
             log.maintain(StoreInterceptor.NONE);
             log.passes(Duration.ofHours(2));
             AtomicInteger disturbances = new AtomicInteger(4);
-            FaultInjector beside = new FaultInjector().beforeEach((call, number) -> {
+            FaultInjector beside = new FaultInjector().beforeEach((call, _) -> {
                 if (random.nextInt(5) == 0) {
                     expected.add(log.head().offsets().high());
                     log.append(RestorableLog.LARGE, "k1");
@@ -292,7 +292,7 @@ final class RestoreSimulationTest {
             });
 
             LogRepair repair = log.repairer(Optional.empty(), beside);
-            repair.survey(topic -> {}).plans().forEach(repair::repair);
+            repair.survey(_ -> {}).plans().forEach(repair::repair);
 
             assertThat(log.offsets()).isEqualTo(expected);
             log.live(2);
@@ -348,7 +348,7 @@ final class RestoreSimulationTest {
                             log.process(),
                             RestorableLog.ORDERS.topic(),
                             random.nextBoolean() ? SegmentCompression.NONE : SegmentCompression.ZSTD);
-                default -> IntStream.range(0, 1 + random.nextInt(3)).forEach(i -> write(log, random, round));
+                default -> IntStream.range(0, 1 + random.nextInt(3)).forEach(_ -> write(log, random, round));
             }
             log.passes(Duration.ofMinutes(random.nextInt(60 * maxHours)));
             FaultInjector calls = new FaultInjector().afterEach(call -> {

@@ -32,7 +32,7 @@ final class FlushCapTest {
     private static final Library ONE_IN_FLIGHT = new Library(5, 1, 16_384, false);
 
     static List<Named<Application>> clients() {
-        Application loop = callers(JAVA_WITHOUT_LINGER, 1, record -> 0);
+        Application loop = callers(JAVA_WITHOUT_LINGER, 1, _ -> 0);
         Application threads = callers(KAFKAJS, 8, record -> record % 10 == 0 ? 30 : 0);
         Application narrow = streams(IDEMPOTENT_LIBRDKAFKA, 1, 100, SMALL_RECORD_BYTES, poisson(300));
         return List.of(
@@ -64,7 +64,7 @@ final class FlushCapTest {
 
     @Test
     void clientThatWaitsGetsAnAnswerFromEachAllowedFlush() {
-        Application loop = callers(JAVA_WITHOUT_LINGER, 1, record -> 0);
+        Application loop = callers(JAVA_WITHOUT_LINGER, 1, _ -> 0);
 
         for (int cap : List.of(0, 1, 3)) {
             assertThat(run(loop, OptionalInt.of(cap), 1).records)

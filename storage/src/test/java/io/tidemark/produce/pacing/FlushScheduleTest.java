@@ -87,8 +87,8 @@ final class FlushScheduleTest {
                 List.of(named("Java", JAVA), named("no linger", JAVA_WITHOUT_LINGER), named("KafkaJS", KAFKAJS))) {
             for (int threads : List.of(1, 2, 8, 32)) {
                 String name = library.getName() + ", " + threads + " callers";
-                all.add(named(name, new Callers(library.getPayload(), threads, record -> 0)));
-                all.add(named(name + ", work after each", new Callers(library.getPayload(), threads, record -> 30)));
+                all.add(named(name, new Callers(library.getPayload(), threads, _ -> 0)));
+                all.add(named(name + ", work after each", new Callers(library.getPayload(), threads, _ -> 30)));
                 all.add(named(
                         name + ", work after every tenth",
                         new Callers(library.getPayload(), threads, record -> record % 10 == 0 ? 30 : 0)));
@@ -128,19 +128,19 @@ final class FlushScheduleTest {
         return List.of(
                 named(
                         "callers with random work",
-                        cluster -> callers(JAVA, 4, record -> 20 * cluster.random.nextExponential())
+                        cluster -> callers(JAVA, 4, _ -> 20 * cluster.random.nextExponential())
                                 .accept(cluster)),
-                named("one caller with 80 ms of work", callers(JAVA, 1, record -> 80)),
-                named("200 callers", callers(JAVA, 200, record -> 10)),
-                named("callers of librdkafka", callers(IDEMPOTENT_LIBRDKAFKA, 8, record -> 5)),
+                named("one caller with 80 ms of work", callers(JAVA, 1, _ -> 80)),
+                named("200 callers", callers(JAVA, 200, _ -> 10)),
+                named("callers of librdkafka", callers(IDEMPOTENT_LIBRDKAFKA, 8, _ -> 5)),
                 named("callers beside a heartbeat", cluster -> {
                     ModelledProducer producer = new ModelledProducer(cluster, JAVA, 6);
                     startStream(cluster, producer, SMALL_RECORD_BYTES, timer(1_000, 1), FOREVER);
-                    startCallers(cluster, producer, 2, record -> 0);
+                    startCallers(cluster, producer, 2, _ -> 0);
                 }),
                 named("a caller beside streaming producers", cluster -> {
                     streams(JAVA, 2, 6, SMALL_RECORD_BYTES, poisson(2)).accept(cluster);
-                    callers(JAVA, 1, record -> 30).accept(cluster);
+                    callers(JAVA, 1, _ -> 30).accept(cluster);
                 }),
                 named("lists with 50 ms of work", lists(JAVA, 6, 50)),
                 named("backlog with two requests in flight", backlog(new Library(5, 2, 16_384, false), 1, 1)),
@@ -159,7 +159,7 @@ final class FlushScheduleTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 8})
     void callersOnFourServersSoonGetHalfOfTheirRate(int threads) throws InterruptedException {
-        Application application = callers(JAVA, threads, record -> 0);
+        Application application = callers(JAVA, threads, _ -> 0);
         SeededTestRunner.forEach(3, 20, seed -> {
             Setup setup = new Setup(250, 4, seed);
             assertSoonHasHalf(setup.start(application), setup, application);
@@ -183,7 +183,7 @@ final class FlushScheduleTest {
         Library library = new Library(5, 5, batchBytes, false);
         Application alone = backlog(library, partitions, 10);
         assertNearlyAlwaysHalf(setup -> {
-            ModelledCluster cluster = setup.start(idle -> {});
+            ModelledCluster cluster = setup.start(_ -> {});
             ModelledProducer producer = new ModelledProducer(cluster, library, partitions);
             startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(3), HOUR_MS);
             cluster.run(HOUR_MS);
@@ -208,12 +208,12 @@ final class FlushScheduleTest {
     @ValueSource(ints = {1, 8})
     void callersOnAConnectionThatHasStreamedAtTheirRateForAnHourSoonGetHalfOfIt(int threads)
             throws InterruptedException {
-        assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
+        assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, _ -> 30), setup, 1, HOUR_MS));
     }
 
     /** A client can be found late by chance, and on an old connection it can hide its stall. */
     private static void assertNearlyAlwaysHalf(ToDoubleFunction<Setup> shareOfRate) throws InterruptedException {
-        assertNearlyAlways(shareOfRate, (setup, share) -> share >= 0.5);
+        assertNearlyAlways(shareOfRate, (_, share) -> share >= 0.5);
     }
 
     /** One setup in twenty may miss, and one of the six that a single seed has. The only setup of the quick run must not. */
@@ -229,7 +229,7 @@ final class FlushScheduleTest {
     }
 
     private double shareAfterStream(Callers callers, Setup setup, double rateFactor, int streamMs) {
-        ModelledCluster cluster = setup.start(idle -> {});
+        ModelledCluster cluster = setup.start(_ -> {});
         ModelledProducer producer = new ModelledProducer(cluster, callers.library(), 6);
         double recordsPerSecond = rateFactor * callers.threads() * 1_000 / setup.intervalMs();
         startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(recordsPerSecond), streamMs);
@@ -242,7 +242,7 @@ final class FlushScheduleTest {
 
     @Test
     void callersKeepHalfOfTheirRateWhileTheyAreMeasuredAgainAndAgain() throws InterruptedException {
-        Application application = callers(JAVA, 1, record -> 30);
+        Application application = callers(JAVA, 1, _ -> 30);
         forEachSetup(setup -> {
             ModelledCluster cluster = setup.start(application);
             for (int i = 0; i < 10; i++) {
@@ -296,7 +296,7 @@ final class FlushScheduleTest {
     @ValueSource(ints = {100, 120, 200, 400})
     void idempotentLibrdkafkaOnManyPartitionsSeldomWaitsOver15Seconds(int partitions) throws InterruptedException {
         ToDoubleFunction<Setup> longestWaitMs = setup -> {
-            ModelledCluster cluster = setup.start(idle -> {});
+            ModelledCluster cluster = setup.start(_ -> {});
             ModelledProducer producer = new ModelledProducer(cluster, IDEMPOTENT_LIBRDKAFKA, partitions);
             startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(300), FOREVER);
 
@@ -351,7 +351,7 @@ final class FlushScheduleTest {
 
     @Test
     void clientThatResumes80MsLateGetsALongerLead() {
-        ModelledCluster cluster = new Setup(500, 1, 1).start(idle -> {});
+        ModelledCluster cluster = new Setup(500, 1, 1).start(_ -> {});
         ModelledProducer producer = new ModelledProducer(cluster, JAVA, 24);
         producer.delayAfterPauses(80);
         startStream(cluster, producer, 1_000, poisson(100), FOREVER);
@@ -361,7 +361,7 @@ final class FlushScheduleTest {
 
     @Test
     void clientWithoutALimitOfRequestsIsNotPaused() {
-        ModelledCluster cluster = new Setup(500, 1, 1).start(idle -> {});
+        ModelledCluster cluster = new Setup(500, 1, 1).start(_ -> {});
         ModelledProducer producer = new ModelledProducer(cluster, KAFKAJS, 24);
         producer.delayAfterPauses(10_000);
         startStream(cluster, producer, 1_000, poisson(100), FOREVER);

@@ -151,7 +151,7 @@ final class ModelledApplications {
     }
 
     static Arrivals timer(double periodMs, int records) {
-        return random -> {
+        return _ -> {
             AtomicInteger sent = new AtomicInteger();
             return () -> sent.incrementAndGet() % records == 0 ? periodMs : 0;
         };

@@ -160,7 +160,7 @@ final class ModelledCluster {
         Connection(Server server, Optional<String> transactionalId, boolean isOnLane) {
             this.server = server;
             this.sender =
-                    new Sender("", transactionalId, !holdsEverything, isOnLane, /* isThrottled= */ false, cause -> {});
+                    new Sender("", transactionalId, !holdsEverything, isOnLane, /* isThrottled= */ false, _ -> {});
         }
 
         /** @param whenAnswered gets the pause that the server asks for */
@@ -213,7 +213,7 @@ final class ModelledCluster {
             Map<PartitionId, Integer> bytes = new LinkedHashMap<>();
             long records = 0;
             for (Batch batch : batches) {
-                waiting.computeIfAbsent(batch.partition(), id -> new ArrayList<>())
+                waiting.computeIfAbsent(batch.partition(), _ -> new ArrayList<>())
                         .add(new Queued(request, batch));
                 bytes.put(batch.partition(), batch.uncompressedBytes());
                 records += batch.records();

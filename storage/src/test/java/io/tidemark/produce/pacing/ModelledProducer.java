@@ -73,7 +73,7 @@ final class ModelledProducer {
         this.coordinator = cluster.servers.get(choices.nextInt(cluster.servers.size()));
         this.brokers = IntStream.range(0, library.lanes())
                 .boxed()
-                .flatMap(lane -> cluster.servers.stream().map(Broker::new))
+                .flatMap(_ -> cluster.servers.stream().map(Broker::new))
                 .toList();
     }
 
@@ -96,7 +96,7 @@ final class ModelledProducer {
         PartitionId id = new PartitionId(TOPIC, partition);
         Broker broker = brokers.get(partition % brokers.size());
         broker.unsent
-                .computeIfAbsent(id, key -> new ArrayDeque<>())
+                .computeIfAbsent(id, _ -> new ArrayDeque<>())
                 .add(new Records(count, count * (recordBytes + RECORD_HEADER_BYTES), cluster.now(), whenAcknowledged));
         inTransaction.add(id);
         unacknowledged++;

@@ -79,7 +79,7 @@ final class FunctionEnvironment {
     Optional<Duration> measuredLag = Optional.empty();
     private final List<Duration> lastHandled = new ArrayList<>();
     private int running;
-    private Function<Invocation, Response> function = call -> HANDLED;
+    private Function<Invocation, Response> function = _ -> HANDLED;
 
     record Invocation(Duration at, List<DeliveredRecord> records) {
         List<String> values() {
@@ -267,7 +267,7 @@ final class FunctionEnvironment {
         return deadLetter.headers().stream()
                 .filter(header -> header.name().equals("__dlq.errors." + name))
                 .map(header -> header.value().orElseThrow().utf8())
-                .reduce((first, second) -> "twice")
+                .reduce((_, _) -> "twice")
                 .orElseThrow();
     }
 }

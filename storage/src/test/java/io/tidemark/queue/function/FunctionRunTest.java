@@ -31,7 +31,7 @@ final class FunctionRunTest {
 
     @Test
     void twoHundredJobsOfOnePartitionRunTwentyAtOnce() {
-        env.answer(call -> env.handledAfter(SECOND));
+        env.answer(_ -> env.handledAfter(SECOND));
         env.append(0, jobs(200));
         env.setFunction(20, 1);
 
@@ -65,7 +65,7 @@ final class FunctionRunTest {
 
     @Test
     void backlogIsSpreadOverTheThreadsBeforeBatchesAreFilled() {
-        env.answer(call -> env.handledAfter(SECOND));
+        env.answer(_ -> env.handledAfter(SECOND));
         env.append(0, jobs(10));
         env.setFunction(4, 5);
         env.seconds(2);
@@ -78,7 +78,7 @@ final class FunctionRunTest {
     @Test
     void concurrencyHoldsForAllPartitionsTogetherAndNoneStarves() {
         FunctionEnvironment wide = new FunctionEnvironment(8);
-        wide.answer(call -> wide.handledAfter(SECOND));
+        wide.answer(_ -> wide.handledAfter(SECOND));
         wide.append(0, jobs(100));
         wide.setFunction(3, 1);
         wide.seconds(2);
@@ -93,7 +93,7 @@ final class FunctionRunTest {
     @Test
     @Exhaustive
     void secondStartFindsTheLeaseTaken() {
-        env.answer(call -> env.handledAfter(Duration.ofSeconds(100)));
+        env.answer(_ -> env.handledAfter(Duration.ofSeconds(100)));
         env.append(0, jobs(10));
         env.setFunction(2, 1);
         for (int i = 0; i < 10; i++) {
@@ -143,7 +143,7 @@ final class FunctionRunTest {
 
     @Test
     void runStaysForAWaitOfTenSecondsAndLeavesLongerOnesToTheSchedule() {
-        env.answer(call -> FAILED);
+        env.answer(_ -> FAILED);
         env.append(0, "bad");
         env.setFunction(1, 1);
 
@@ -170,15 +170,15 @@ final class FunctionRunTest {
     void recordsOfACrashedRunComeAgainWithinSevenMinutes() {
         env.setFunction(2, 1);
         env.seconds(19);
-        env.answer(call -> {
-            env.faults.fail(any -> true);
+        env.answer(_ -> {
+            env.faults.fail(_ -> true);
             return HANDLED;
         });
         env.append(0, "a");
         // The run tries for as long as its lease lasts.
         env.seconds(RunLease.TIME.toSeconds() + 1);
         env.faults.heal();
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
 
         env.seconds(79);
 
@@ -210,7 +210,7 @@ final class FunctionRunTest {
     @Test
     void storeThatIsTooSlowToRenewALockStartsNoCall() {
         env.append(0, "a");
-        env.faults.beforeEach((call, number) -> env.time.sleep(Duration.ofSeconds(
+        env.faults.beforeEach((call, _) -> env.time.sleep(Duration.ofSeconds(
                 call.isWrite()
                                 && call.key().contains("Q#")
                                 && env.time.elapsed().toSeconds() < 80
@@ -227,7 +227,7 @@ final class FunctionRunTest {
     @Test
     @Exhaustive
     void callWhoseAnswerIsLostKeepsItsThreadForTheLongestCall() {
-        env.answer(call -> env.calls.size() == 1 ? new Response.Unavailable("connection reset", true) : HANDLED);
+        env.answer(_ -> env.calls.size() == 1 ? new Response.Unavailable("connection reset", true) : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
 
@@ -238,7 +238,7 @@ final class FunctionRunTest {
 
     @Test
     void throttledFunctionGetsPausesAndFewerCallsUntilItAnswersAgain() {
-        env.answer(call -> env.time.elapsed().toSeconds() < 7 ? THROTTLED : env.handledAfter(SECOND));
+        env.answer(_ -> env.time.elapsed().toSeconds() < 7 ? THROTTLED : env.handledAfter(SECOND));
         env.append(0, jobs(400));
         env.setFunction(16, 1);
         env.seconds(6);
@@ -258,7 +258,7 @@ final class FunctionRunTest {
 
     @Test
     void missingFunctionMakesNoDeadLetterInAnHourAndKeepsNoRunAlive() {
-        env.answer(call -> THROTTLED);
+        env.answer(_ -> THROTTLED);
         env.append(0, "a");
         env.setFunction(10, 10);
         env.seconds(3_600);
@@ -269,7 +269,7 @@ final class FunctionRunTest {
         assertThat(env.measuredLag).contains(Duration.ofHours(1));
 
         env.seconds(1);
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
         env.setFunction(10, 10);
         env.seconds(1);
 

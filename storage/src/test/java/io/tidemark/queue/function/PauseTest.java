@@ -21,7 +21,7 @@ final class PauseTest {
 
     @Test
     void pauseLetsRunningCallsEndAndStartsNoRunUntilResume() {
-        env.answer(call -> env.handledAfter(Duration.ofSeconds(2)));
+        env.answer(_ -> env.handledAfter(Duration.ofSeconds(2)));
         env.append(0, jobs(4));
         env.setFunction(2, 1);
         env.seconds(1);
@@ -41,7 +41,7 @@ final class PauseTest {
 
     @Test
     void resumeKeepsTheConcurrencyForCallsThatStillRun() {
-        env.answer(call -> env.handledAfter(Duration.ofSeconds(5)));
+        env.answer(_ -> env.handledAfter(Duration.ofSeconds(5)));
         env.append(0, jobs(2));
         env.setFunction(1, 1);
         env.seconds(1);
@@ -57,7 +57,7 @@ final class PauseTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void resumeEndsTheWaitAfterARefusalOrALostAnswer(boolean isLost) {
-        env.answer(call ->
+        env.answer(_ ->
                 env.calls.size() == 1 ? new Response.Unavailable("no", isLost, Duration.ofMinutes(15), false) : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
@@ -71,12 +71,12 @@ final class PauseTest {
 
     @Test
     void pauseStopsARedriveAndAnotherRedriveGoesOnWithoutTheRecords() {
-        env.answer(call -> rejecting(0, "no"));
+        env.answer(_ -> rejecting(0, "no"));
         env.append(0, "a", "b");
         env.setFunction(1, 1);
         env.seconds(1);
         env.calls.clear();
-        env.answer(call -> env.handledAfter(Duration.ofSeconds(2)));
+        env.answer(_ -> env.handledAfter(Duration.ofSeconds(2)));
         value(env.functions.redrive(QUEUE));
         env.seconds(1);
 

@@ -34,7 +34,7 @@ final class QueueCallTest {
 
     /** Returns the records that come again, after a call with four has had this answer. */
     private List<String> againAfter(Response response) {
-        env.answer(call -> env.calls.size() == 1 ? response : HANDLED);
+        env.answer(_ -> env.calls.size() == 1 ? response : HANDLED);
         env.append(0, "a", "b", "c", "d");
         env.setFunction(1, 10);
         env.seconds(11);
@@ -95,7 +95,7 @@ final class QueueCallTest {
         Response both = new Response.Failed(
                 Optional.of(1), "no stock", Set.of(1, 2), Map.of(1, "no stock", 2, "no price"), Set.of(2), false);
         Response again = new Response.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
-        env.answer(call -> env.calls.size() == 1 ? both : again);
+        env.answer(_ -> env.calls.size() == 1 ? both : again);
         env.append(0, "a", "b", "c", "d");
         env.setFunction(1, 10);
 
@@ -131,7 +131,7 @@ final class QueueCallTest {
     @ParameterizedTest
     @CsvSource({"5, 5", "30, 60", "900, 900"})
     void retryAfterSetsThePause(long seconds, long nextCall) {
-        env.answer(call -> env.calls.size() == 1
+        env.answer(_ -> env.calls.size() == 1
                 ? new Response.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
                 : HANDLED);
         env.append(0, "a");
@@ -179,7 +179,7 @@ final class QueueCallTest {
     @Test
     void callsThatDropTheirConnectionsTogetherEachCountForThirtySeconds() {
         Response dropped = new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
-        env.answer(call -> {
+        env.answer(_ -> {
             env.time.sleep(Duration.ofSeconds(40));
             return dropped;
         });
@@ -195,7 +195,7 @@ final class QueueCallTest {
     @Exhaustive
     void callThatDropsItsConnectionCountsForTheConcurrencyAndAsADelivery() {
         Response dropped = new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
-        env.answer(call -> env.calls.size() == 1 ? dropped : HANDLED);
+        env.answer(_ -> env.calls.size() == 1 ? dropped : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
 

@@ -79,7 +79,7 @@ final class QueueFunctionCostTest {
 
     @Test
     void oneMessageAMinuteCostsLessThanADollarAMonth() {
-        env.answer(call -> env.handledAfter(Duration.ofMillis(100)));
+        env.answer(_ -> env.handledAfter(Duration.ofMillis(100)));
         StoreUsage idle = idleMinute(env);
         env.losesStarts = true;
         env.append(0, "v".repeat(900));
@@ -107,7 +107,7 @@ final class QueueFunctionCostTest {
 
     @Test
     void callOfABacklogCostsTwoWriteUnitsIfItEndsAlone() {
-        env.answer(call -> env.handledAfter(Duration.ofMillis(100)));
+        env.answer(_ -> env.handledAfter(Duration.ofMillis(100)));
         env.append(0, jobs(1_000));
         env.setFunction(1, 10);
 
@@ -120,7 +120,7 @@ final class QueueFunctionCostTest {
 
     @Test
     void callsThatStartAndEndTogetherShareTheirWrites() {
-        env.answer(call -> env.handledAfter(Duration.ofMillis(100)));
+        env.answer(_ -> env.handledAfter(Duration.ofMillis(100)));
         env.append(0, jobs(1_000));
         env.setFunction(10, 10);
 

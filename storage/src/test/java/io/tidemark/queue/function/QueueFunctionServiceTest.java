@@ -72,7 +72,7 @@ final class QueueFunctionServiceTest {
     }
 
     private void startBacklog() {
-        env.answer(call -> env.handledAfter(Duration.ofSeconds(2)));
+        env.answer(_ -> env.handledAfter(Duration.ofSeconds(2)));
         env.append(0, jobs(100));
         env.setFunction(2, 1);
         env.seconds(1);

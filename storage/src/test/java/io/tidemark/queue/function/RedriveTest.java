@@ -46,11 +46,11 @@ final class RedriveTest {
     private void giveUpAll() {
         env.configure("share.delivery.count.limit", 2);
         env.configure("tidemark.retry.backoff.ms", 0);
-        env.answer(call -> FAILED);
+        env.answer(_ -> FAILED);
         env.setFunction(4, 10);
         env.seconds(1);
         env.calls.clear();
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
     }
 
     private void redrive() {
@@ -148,7 +148,7 @@ final class RedriveTest {
                 new TopicPartition(QUEUE.topic(), 0),
                 BatchWriter.plain(List.of(record), Optional.empty())));
         giveUpAll();
-        env.answer(call -> {
+        env.answer(_ -> {
             value(env.deliver
                     .erasures()
                     .erase(new TopicPartition(DEAD_LETTERS, 0), Bytes.utf8("ann"), RequestDeadline.NONE));
@@ -192,7 +192,7 @@ final class RedriveTest {
 
     /** Makes a dead letter of each record, in their order. */
     private void appendDeadLetters(String... values) {
-        env.answer(call -> FunctionEnvironment.rejecting(0, "no"));
+        env.answer(_ -> FunctionEnvironment.rejecting(0, "no"));
         env.append(0, values);
         env.setFunction(1, 1);
         env.seconds(1);
@@ -241,11 +241,11 @@ final class RedriveTest {
     void callWhoseAnswerWasLostDoesNotHoldUpARedrive() {
         env.configure("share.delivery.count.limit", 2);
         env.configure("tidemark.retry.backoff.ms", 0);
-        env.answer(call -> new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true));
+        env.answer(_ -> new Response.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true));
         env.append(0, "a");
         env.setFunction(10, 10);
         env.seconds(1);
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
 
         redrive();
 
@@ -258,7 +258,7 @@ final class RedriveTest {
         env.append(0, "a");
         env.seconds(180);
         giveUpAll();
-        env.answer(call -> FAILED);
+        env.answer(_ -> FAILED);
 
         redrive();
         redrive();
@@ -330,10 +330,10 @@ final class RedriveTest {
                 new Response.Unavailable("429", false, Duration.ofSeconds(3), false, Set.of(1), Optional.of(rejected));
         if (isRedrive) {
             appendDeadLetters(jobs(count));
-            env.answer(call -> env.calls.size() == 1 ? pause : HANDLED);
+            env.answer(_ -> env.calls.size() == 1 ? pause : HANDLED);
             redrive();
         } else {
-            env.answer(call -> env.calls.size() == 1 ? pause : HANDLED);
+            env.answer(_ -> env.calls.size() == 1 ? pause : HANDLED);
 
             env.append(0, jobs(count));
             env.setFunction(1, 10);
@@ -421,7 +421,7 @@ final class RedriveTest {
     void refusedCallAndLostStartPassNoDeadLetter() {
         env.append(0, "a");
         giveUpAll();
-        env.answer(call -> env.calls.size() == 1 ? THROTTLED : HANDLED);
+        env.answer(_ -> env.calls.size() == 1 ? THROTTLED : HANDLED);
         env.losesStarts = true;
         redrive();
         env.losesStarts = false;

@@ -38,7 +38,7 @@ final class SmallTroublesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void callThatHangsDoesNotTakeTheOnlyCallThatRefusalsHaveLeft(int hanging) {
-        env.answer(call -> env.calls.size() == hanging
+        env.answer(_ -> env.calls.size() == hanging
                 ? env.handledAfter(SubscriberInvoker.CALL_LIMIT)
                 : env.calls.size() <= 4 ? THROTTLED : HANDLED);
         env.setFunction(10, 1);
@@ -85,7 +85,7 @@ final class SmallTroublesTest {
 
     @Test
     void deadLetterThatCannotBeAppendedForSomeSecondsIsNotLeftToTheEndOfItsLock() {
-        env.answer(call -> rejecting(0, "no price"));
+        env.answer(_ -> rejecting(0, "no price"));
         env.faults.fail(call -> call.isHeadUpdate() && !env.calls.isEmpty());
         env.append(0, "bad");
         env.setFunction(1, 1);
@@ -104,7 +104,7 @@ final class SmallTroublesTest {
         for (String job : jobs(150)) {
             env.append(0, job);
         }
-        env.faults.beforeEach((call, number) -> env.time.sleep(Duration.ofMillis(requestMs)));
+        env.faults.beforeEach((_, _) -> env.time.sleep(Duration.ofMillis(requestMs)));
         env.setFunction(10, batchSize);
 
         env.seconds(seconds);
@@ -115,7 +115,7 @@ final class SmallTroublesTest {
 
     @Test
     void lockThatASlowReadHasShortenedStillOutlastsTheLongestCall() {
-        env.answer(call -> env.handledAfter(SubscriberInvoker.CALL_LIMIT));
+        env.answer(_ -> env.handledAfter(SubscriberInvoker.CALL_LIMIT));
         env.append(0, "a");
         env.faults.beforeFirst(
                 call -> call.isWrite() && call.key().contains("Q#"), () -> env.time.sleep(Duration.ofSeconds(100)));
@@ -136,7 +136,7 @@ final class SmallTroublesTest {
                 .filter(index -> index % distance == 0 || index == 499)
                 .boxed()
                 .collect(Collectors.toSet());
-        env.answer(call -> env.calls.size() <= 4 ? new Response.Failed(Optional.of(0), "bad", bad) : HANDLED);
+        env.answer(_ -> env.calls.size() <= 4 ? new Response.Failed(Optional.of(0), "bad", bad) : HANDLED);
         env.append(0, jobs(3_000));
         env.setFunction(1, 500);
 
@@ -186,7 +186,7 @@ final class SmallTroublesTest {
         assertThat(env.calls.stream().filter(call -> call.values().contains("bad")))
                 .as("each is tried about once a minute")
                 .hasSizeBetween(2 * refused, 4 * refused);
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
         env.seconds(65);
         assertThat(env.status().lag()).isZero();
         assertThat(env.calls).extracting(Invocation::deliveryCount).containsOnly(1);
@@ -196,7 +196,7 @@ final class SmallTroublesTest {
     @Test
     void recordsThatAreThrottledOneByOneLeaveRoomForLaterOnes() {
         env.answer(call -> call.values().contains("bad") ? THROTTLED : HANDLED);
-        env.append(0, IntStream.range(0, 100).mapToObj(index -> "bad").toArray(String[]::new));
+        env.append(0, IntStream.range(0, 100).mapToObj(_ -> "bad").toArray(String[]::new));
         env.setFunction(100, 1);
         env.seconds(300);
 
@@ -209,7 +209,7 @@ final class SmallTroublesTest {
     @Test
     void partitionThatIsFullOfRefusedRecordsNamesTheCureAndAPutTriesAtOnce() {
         env.configure("share.partition.max.record.locks", 100);
-        env.answer(call -> NOT_FOUND);
+        env.answer(_ -> NOT_FOUND);
         env.append(0, jobs(101));
         env.setFunction(10, 10);
         env.seconds(200);
@@ -218,7 +218,7 @@ final class SmallTroublesTest {
         assertThat(env.stored().lastFailure().orElseThrow().error())
                 .startsWith("HTTP status 404")
                 .contains("Partition 0 is blocked by records that the function refused", "400 or 500");
-        env.answer(call -> HANDLED);
+        env.answer(_ -> HANDLED);
         env.setFunction(10, 10);
         env.seconds(1);
         assertThat(env.status().lag()).isZero();

@@ -183,7 +183,7 @@ final class ConditionalWriteSimulation {
     /** The history must know the fate of each record. */
     private void endTransactions() {
         env.passes(Duration.ofMinutes(16));
-        env.runDue(new FaultInjector().afterEach(call -> history.observe()));
+        env.runDue(new FaultInjector().afterEach(_ -> history.observe()));
         assertThat(env.head(0).transactions().open()).isEmpty();
     }
 }

@@ -123,7 +123,7 @@ final class ConditionalWriter implements Runnable {
         SimulatedProcess process = processes.get(random.nextInt(processes.size()));
         boolean wasStored = history.committed().stream().anyMatch(write::owns);
         Optional<ConditionalWriteOutcome> outcome =
-                process.ask(log -> log.conditionalWrites().produce(request, condition, bytes -> {}));
+                process.ask(log -> log.conditionalWrites().produce(request, condition, _ -> {}));
         if (outcome.isEmpty()) {
             answers.add("none");
             write.mayBeStored = true;

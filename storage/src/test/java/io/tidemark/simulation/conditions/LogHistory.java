@@ -60,7 +60,7 @@ final class LogHistory {
     }
 
     private List<Entry> open(StoredBatch batch) {
-        return openByProducer.computeIfAbsent(batch.producerId().orElseThrow(), id -> new ArrayList<>());
+        return openByProducer.computeIfAbsent(batch.producerId().orElseThrow(), _ -> new ArrayList<>());
     }
 
     long end() {

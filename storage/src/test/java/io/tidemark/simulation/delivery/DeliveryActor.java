@@ -43,7 +43,7 @@ record DeliveryActor(
             try {
                 log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE, _ -> {});
                 return true;
-            } catch (StoreUnavailableException e) {
+            } catch (StoreUnavailableException _) {
                 // Do not retry here. The simulation tests that Tidemark's periodic check of subscriptions restarts a
                 // failed delivery.
                 return false;

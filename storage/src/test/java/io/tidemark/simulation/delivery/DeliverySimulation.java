@@ -133,7 +133,7 @@ final class DeliverySimulation {
             List<SubscriptionAndPartition> starts = new ArrayList<>();
             process.subscriptions().wakeDueAndMeasureLag(starts::add);
             starts.forEach(start -> process.subscriptions()
-                    .deliver(start, (name, records) -> function.handle(records), RequestDeadline.NONE, _ -> {}));
+                    .deliver(start, (_, records) -> function.handle(records), RequestDeadline.NONE, _ -> {}));
             if (minutes == MAX_MINUTES / 2 && status(process).state() == State.WAITING) {
                 // Too many consecutive failures have blocked the subscription. Resume it, as a user would.
                 value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));

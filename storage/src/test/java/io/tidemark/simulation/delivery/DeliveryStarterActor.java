@@ -63,7 +63,7 @@ record DeliveryStarterActor(
     private static boolean attempt(Supplier<Optional<Boolean>> call) {
         try {
             return call.get().isPresent();
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return false;
         }
     }

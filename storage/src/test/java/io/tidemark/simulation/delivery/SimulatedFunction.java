@@ -77,7 +77,7 @@ final class SimulatedFunction {
      * call, or lose the response.
      */
     SubscriberInvoker calledBy(SimulatedProcess process) {
-        return (function, records) -> {
+        return (_, records) -> {
             try {
                 return process.callOutside(
                         new StoreCall(StoreCall.CallType.PUT_OBJECT, "function"), () -> handle(records));

@@ -71,7 +71,7 @@ record SubscriptionUser(
                 log.useFilters(PrefixFilter::compile);
                 try {
                     return request.apply(log) instanceof ResultOrError.Success;
-                } catch (StoreUnavailableException e) {
+                } catch (StoreUnavailableException _) {
                     return false;
                 }
             });

@@ -131,7 +131,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
                 .getOrDefault(new Delivery(new Position(partition, offset), deliveryCount), List.of())
                 .stream()
                 .filter(each -> each.writer().equals(Optional.of(process)))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow(() -> new AssertionError("an offset was delivered without a lease"))
                 .lock();
     }
@@ -344,7 +344,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
             require(!needsNoRecord.containsKey(record), record + " was lost: " + needsNoRecord.get(record));
             require(!needsDeadLetter.contains(record) || deadLetters.contains(record), record + " has no dead letter");
         }
-        deadLetters.forEach(deadLetter -> count("dead letter"));
+        deadLetters.forEach(_ -> count("dead letter"));
     }
 
     /** A partition that was added later has no share item of this queue until a worker goes there. */

@@ -118,7 +118,7 @@ final class SimulatedQueueFunction implements Runnable {
     private void inNewProcess(Consumer<FaultyProcess> action) {
         try {
             action.accept(simulation.faultyProcess());
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             model.count("failed invocation");
         }
     }
@@ -139,7 +139,7 @@ final class SimulatedQueueFunction implements Runnable {
                                     (function, records) -> call(function, records, process),
                                     simulation.time(),
                                     deadline,
-                                    more -> {}));
+                                    _ -> {}));
         } finally {
             if (process.hasCrashed()) {
                 model.count("crashed run");

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 final class WatchedItemStore extends ForwardingItemStore {
     private final Random random;
     private final Map<ItemKey, Optional<Item>> versionsBefore = new HashMap<>();
-    private Listener listener = (partition, before, after) -> {};
+    private Listener listener = (_, _, _) -> {};
 
     /** Gets the share item of a partition before and after a write. */
     interface Listener {

@@ -42,7 +42,7 @@ final class ClientDrivenScheduler implements Scheduler {
             next.ifPresent(tasks::remove);
             next.ifPresentOrElse(task -> task.action().run(), () -> actors.awaitTurn(1));
         }
-        Throwable failure = answer.handle((result, thrown) -> thrown).join();
+        Throwable failure = answer.handle((_, thrown) -> thrown).join();
         if (failure != null && (failure instanceof ProcessCrash || failure.getCause() instanceof ProcessCrash)) {
             throw new ProcessCrash();
         }

@@ -89,7 +89,7 @@ record MaintenanceActor(
             PartitionHead head = heads.read(partition).orElseThrow();
             new IdleProducerStore(heads, process.executor(), 0).offloadAll(partition, head, process.now());
             return true;
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return false;
         }
     }
@@ -102,7 +102,7 @@ record MaintenanceActor(
                 new TailSealer(new PartitionHeadStore(items), process.executor()).seal(partition, head.get());
             }
             return true;
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return false;
         }
     }
@@ -124,7 +124,7 @@ record MaintenanceActor(
                 }
             }
             return true;
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return false;
         }
     }

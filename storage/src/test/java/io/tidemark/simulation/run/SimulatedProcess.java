@@ -92,7 +92,7 @@ public final class SimulatedProcess {
             var answers = requests.stream()
                     .map(request -> running.writer()
                             .produce(
-                                    new Sender(client, request.transactionalId(), true, false, false, cause -> {}),
+                                    new Sender(client, request.transactionalId(), true, false, false, _ -> {}),
                                     /* sizeBytes= */ 0,
                                     () -> request))
                     .toList();

@@ -139,7 +139,7 @@ final class CoordinatorItemCheck {
      * @param owner the name of the simulated producer
      */
     void given(ProducerEpoch epoch, String owner) {
-        assertThat(owners.merge(epoch, owner, (first, second) -> first))
+        assertThat(owners.merge(epoch, owner, (first, _) -> first))
                 .as("owner of %s", epoch)
                 .isEqualTo(owner);
     }

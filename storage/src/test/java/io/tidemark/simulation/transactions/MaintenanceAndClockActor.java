@@ -91,7 +91,7 @@ final class MaintenanceAndClockActor implements Runnable {
     private static Optional<MaintenanceReport> attempt(Supplier<MaintenanceReport> run) {
         try {
             return Optional.of(run.get());
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return Optional.empty();
         }
     }

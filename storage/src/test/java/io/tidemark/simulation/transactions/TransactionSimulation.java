@@ -203,7 +203,7 @@ final class TransactionSimulation {
     }
 
     private StoreInterceptor watched() {
-        return new FaultInjector().afterEach(call -> model.observe());
+        return new FaultInjector().afterEach(_ -> model.observe());
     }
 
     private void passDays(TestProcess process, int days) {

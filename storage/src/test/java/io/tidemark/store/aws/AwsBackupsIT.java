@@ -50,12 +50,12 @@ class AwsBackupsIT {
         stores.objects().delete(List.of("data/3"));
         List<Long> progress = new ArrayList<>();
 
-        assertThat(backups.removeDeleteMarkers("segments/", time, count -> {})).contains(0L);
+        assertThat(backups.removeDeleteMarkers("segments/", time, _ -> {})).contains(0L);
         assertThat(backups.removeDeleteMarkers("", time, progress::add)).contains(8L);
 
         assertThat(keys()).isEqualTo(newer);
         assertThat(progress).hasSizeGreaterThan(3).isSorted();
-        assertThat(backups.removeDeleteMarkers("", time, count -> {})).contains(0L);
+        assertThat(backups.removeDeleteMarkers("", time, _ -> {})).contains(0L);
     }
 
     @Test
@@ -64,7 +64,7 @@ class AwsBackupsIT {
         putAndDelete(List.of("data/0"));
         proxy.injectOnce("DeleteObjects", AwsConnectionFault.DROPPED_REPLY);
 
-        assertThat(backups.removeDeleteMarkers("", Instant.EPOCH, count -> {})).contains(1L);
+        assertThat(backups.removeDeleteMarkers("", Instant.EPOCH, _ -> {})).contains(1L);
 
         assertThat(proxy.reached("DeleteObjects")).isEqualTo(3);
         assertThat(keys()).containsExactly("data/0");
@@ -72,7 +72,7 @@ class AwsBackupsIT {
 
     @Test
     void bucketWithoutVersioningIsNotListed() {
-        assertThat(backups.removeDeleteMarkers("", Instant.EPOCH, count -> {
+        assertThat(backups.removeDeleteMarkers("", Instant.EPOCH, _ -> {
                     throw new AssertionError("a page was listed");
                 }))
                 .isEmpty();

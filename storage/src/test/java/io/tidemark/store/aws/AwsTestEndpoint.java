@@ -83,7 +83,7 @@ public final class AwsTestEndpoint {
         return new AwsStores(
                         secured(settings(name, name, endpoint)),
                         new SecureRandom(),
-                        maxIdle -> SharedConnections.CLIENT,
+                        _ -> SharedConnections.CLIENT,
                         Optional.of(credentials()))
                 .items();
     }
@@ -112,7 +112,7 @@ public final class AwsTestEndpoint {
     private static AwsSettings secured(AwsSettings settings) {
         return settings.endpoint()
                 .filter(url -> USES_TLS && url.getScheme().equals("http"))
-                .map(url -> FRONTS.computeIfAbsent(url, any -> new TlsFront(url, /* hasLatency= */ false))
+                .map(url -> FRONTS.computeIfAbsent(url, _ -> new TlsFront(url, /* hasLatency= */ false))
                         .uri())
                 .map(settings::withEndpoint)
                 .orElse(settings);

@@ -128,10 +128,10 @@ class DynamoFaultsIT {
     @Test
     void readThatAlwaysFailsIsTriedThreeTimes() {
         ItemKey key = given("each");
-        PROXY.inject(operation -> AwsConnectionFault.ERROR_500);
+        PROXY.inject(_ -> AwsConnectionFault.ERROR_500);
         assertUnavailable(() -> items.get(key), Effect.NONE, Kind.OUTAGE);
         assertThat(PROXY.sent("GetItem")).isEqualTo(AwsTestEndpoint.LONG_TIMEOUT.attempts());
-        PROXY.inject(operation -> AwsConnectionFault.NONE);
+        PROXY.inject(_ -> AwsConnectionFault.NONE);
         assertThat(items.get(key)).contains(counted(5));
     }
 

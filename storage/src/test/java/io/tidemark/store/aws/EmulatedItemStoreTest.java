@@ -95,7 +95,7 @@ final class EmulatedItemStoreTest extends ItemStoreContract {
         try (AwsStores stores = new AwsStores(
                 endpoint == null ? settings : settings.withEndpoint(endpoint),
                 new Random(1),
-                maxIdle -> new CannedAwsReplies("table"),
+                _ -> new CannedAwsReplies("table"),
                 Optional.of(AnonymousCredentialsProvider.create()))) {
             assertThat(stores.items()).isInstanceOf(isEmulated ? EmulatedItemStore.class : DynamoItemStore.class);
         }

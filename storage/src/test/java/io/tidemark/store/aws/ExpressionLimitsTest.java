@@ -113,7 +113,7 @@ final class ExpressionLimitsTest {
         QueueName name = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
         value(process.queues().admin().create(name, Optional.empty(), List.of()));
         value(TopicEnvironment.produce(process, 0, RawBatchBuilder.plain("v", new long[100])));
-        PageLimits page = new PageLimits(2, 1_000, record -> 1, RequestDeadline.NONE);
+        PageLimits page = new PageLimits(2, 1_000, _ -> 1, RequestDeadline.NONE);
         List<Acknowledgement> halves = new ArrayList<>();
         for (int i = 0; i < Acknowledgements.MAX_LOCKS; i++) {
             ReceivedRecord first = value(process.queues().receive(name, Acknowledgements.NONE, page))

@@ -33,11 +33,11 @@ public final class FaultProxy implements AutoCloseable {
         return thread;
     });
     private final AtomicReference<Function<String, AwsConnectionFault>> faults =
-            new AtomicReference<>(operation -> AwsConnectionFault.NONE);
+            new AtomicReference<>(_ -> AwsConnectionFault.NONE);
     private final List<ProxiedHttpRequest> sent = new CopyOnWriteArrayList<>();
     private final List<String> reached = new CopyOnWriteArrayList<>();
     private final AtomicInteger running = new AtomicInteger();
-    private volatile Predicate<String> holdsNext = operation -> false;
+    private volatile Predicate<String> holdsNext = _ -> false;
     private final AtomicReference<CountDownLatch> release = new AtomicReference<>(new CountDownLatch(1));
 
     public FaultProxy(URI store) {
@@ -60,7 +60,7 @@ public final class FaultProxy implements AutoCloseable {
      */
     void inject(Function<String, AwsConnectionFault> faultOfOperation) {
         faults.set(faultOfOperation);
-        holdsNext = operation -> false;
+        holdsNext = _ -> false;
     }
 
     /**
@@ -144,7 +144,7 @@ public final class FaultProxy implements AutoCloseable {
 
     /** Stops injecting faults, and deletes the list of recorded requests. */
     public void reset() {
-        inject(operation -> AwsConnectionFault.NONE);
+        inject(_ -> AwsConnectionFault.NONE);
         sent.clear();
         reached.clear();
     }

@@ -110,6 +110,6 @@ final class LogWithLostRequests {
         return new TestProcess(
                 stores.objects(),
                 stores.items(),
-                new RuntimeEnvironment(Clock.systemUTC(), new Random(seed), duration -> {}, Runnable::run));
+                new RuntimeEnvironment(Clock.systemUTC(), new Random(seed), _ -> {}, Runnable::run));
     }
 }

@@ -37,7 +37,7 @@ final class LossyAwsConnection implements AutoCloseable {
         this.proxiedForHeldRequests = new AwsStores(
                 settings.withEndpoint(proxy.uri()),
                 new SecureRandom(),
-                maxIdle -> new HeldRequestTimeouts(proxy),
+                _ -> new HeldRequestTimeouts(proxy),
                 Optional.empty());
     }
 

@@ -136,7 +136,7 @@ class LostAwsRepliesIT {
             boolean idempotent = random.nextBoolean();
             Optional<ProducerIdAndSequence> idAndSequence =
                     idempotent ? Optional.of(new ProducerIdAndSequence(7, EPOCH, sequence)) : Optional.empty();
-            PROXY.inject(operation -> random.nextInt(4) == 0
+            PROXY.inject(_ -> random.nextInt(4) == 0
                     ? QUICK_FAULTS.get(random.nextInt(QUICK_FAULTS.size()))
                     : AwsConnectionFault.NONE);
             ResultOrError<BatchAppendResult> answer = produce(log, value, timestampMs, idAndSequence);

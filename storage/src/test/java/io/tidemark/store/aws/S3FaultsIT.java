@@ -88,10 +88,10 @@ class S3FaultsIT {
 
     @Test
     void failedReadIsReportedAsSafeToRetry() {
-        PROXY.inject(operation -> AwsConnectionFault.ERROR_503);
+        PROXY.inject(_ -> AwsConnectionFault.ERROR_503);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.OUTAGE);
         assertUnavailable(() -> objects.list("o", "", 9), Effect.NONE, Kind.OUTAGE);
-        PROXY.inject(operation -> AwsConnectionFault.THROTTLED);
+        PROXY.inject(_ -> AwsConnectionFault.THROTTLED);
         assertUnavailable(() -> objects.get("o", 0, 9), Effect.NONE, Kind.THROTTLED);
     }
 

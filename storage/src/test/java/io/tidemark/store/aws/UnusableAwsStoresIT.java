@@ -35,7 +35,7 @@ class UnusableAwsStoresIT {
         LogWithLostRequests log = new LogWithLostRequests("unusable-" + fault, WIRE.direct(), WIRE.stores(), 1);
         assertThat(log.produce("first", 10, Optional.empty())).isInstanceOf(ResultOrError.Success.class);
 
-        PROXY.inject(operation -> fault);
+        PROXY.inject(_ -> fault);
         assertRejected(log.lookUp(10), kind);
         assertRejected(log.produce("second", 20, Optional.empty()), kind);
         assertThat(log.all()).hasSize(1);

@@ -179,7 +179,7 @@ class DamagedDirectoryTest {
             TestProcess log = new TestProcess(
                     store.objects(),
                     store.items(),
-                    new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run));
+                    new RuntimeEnvironment(later, new Random(1), _ -> {}, Runnable::run));
 
             assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
                             .toString())
@@ -258,7 +258,7 @@ class DamagedDirectoryTest {
         for (int position : List.of(3, 100)) {
             DirectoryContent damaged = old.withFlippedBit(PACKED, position, 0);
             Path data = write(damaged);
-            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(data, items -> {})) {
+            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(data, _ -> {})) {
                 // The start replaces a file without a readable object by a copy that it keeps.
                 assertThat(Stream.concat(store.findDamage().stream(), store.keptFiles().stream()))
                         .singleElement()
@@ -325,7 +325,7 @@ class DamagedDirectoryTest {
         String path = data.toRealPath().resolve(name) + " ";
         for (Runnable open : List.<Runnable>of(
                 () -> EmbeddedStore.open(data).close(),
-                () -> EmbeddedStore.openAndUpgrade(data, items -> {}).close(),
+                () -> EmbeddedStore.openAndUpgrade(data, _ -> {}).close(),
                 () -> EmbeddedStore.openReadOnly(data).close())) {
             assertThatThrownBy(open::run)
                     .as("damage of %s", name)
@@ -362,7 +362,7 @@ class DamagedDirectoryTest {
         return new TestProcess(
                 store.objects(),
                 store.items(),
-                new RuntimeEnvironment(clock, new Random(clock.millis()), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(clock.millis()), _ -> {}, Runnable::run));
     }
 
     private Path write(DirectoryContent content) throws IOException {

@@ -58,7 +58,7 @@ final class DirectoryRestoreTest {
                 data,
                 backup,
                 Clock.systemUTC(),
-                (copy, old) -> old.ifPresent(store -> seen.add(nameIn(store.items()))));
+                (_, old) -> old.ifPresent(store -> seen.add(nameIn(store.items()))));
         return seen.stream().findFirst();
     }
 
@@ -67,7 +67,7 @@ final class DirectoryRestoreTest {
         Path data = create("old");
         Files.writeString(data.resolve("server.pem"), "x");
 
-        Path kept = DirectoryRestore.run(data, create("backup"), Clock.systemUTC(), (copy, old) -> {})
+        Path kept = DirectoryRestore.run(data, create("backup"), Clock.systemUTC(), (_, _) -> {})
                 .orElseThrow();
 
         assertHas(data, "backup");
@@ -94,7 +94,7 @@ final class DirectoryRestoreTest {
         Path data = create("old");
         Path backup = create("backup");
 
-        assertThatThrownBy(() -> DirectoryRestore.run(data, backup, Clock.systemUTC(), (copy, old) -> {
+        assertThatThrownBy(() -> DirectoryRestore.run(data, backup, Clock.systemUTC(), (_, _) -> {
                     throw new IllegalStateException("failed");
                 }))
                 .hasMessage("failed");

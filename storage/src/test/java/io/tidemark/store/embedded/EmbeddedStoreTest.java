@@ -102,7 +102,7 @@ class EmbeddedStoreTest {
         }
         DirectoryContent before = DirectoryContent.of(directory);
 
-        assertThatThrownBy(() -> EmbeddedStore.openAndUpgrade(directory, items -> {}))
+        assertThatThrownBy(() -> EmbeddedStore.openAndUpgrade(directory, _ -> {}))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("Run the release that wrote it");
         assertThat(DirectoryContent.of(directory).without("lock")).isEqualTo(before);

@@ -72,7 +72,7 @@ final class EraseDeletedTest {
     /** What survives a power loss, by an identity of the file that a rename keeps. */
     private final Map<Object, Bytes> synced = new ConcurrentHashMap<>();
 
-    private FileEvent beforeChange = file -> {};
+    private FileEvent beforeChange = _ -> {};
 
     private interface FileEvent {
         void happen(Path file) throws IOException;
@@ -185,11 +185,11 @@ final class EraseDeletedTest {
         Set<DirectoryContent> crashes = new LinkedHashSet<>();
         try (EmbeddedItemStore items = open(directory)) {
             writeAndDeleteSecrets(items);
-            beforeChange = file -> crashes.addAll(crashesOf(directory));
+            beforeChange = _ -> crashes.addAll(crashesOf(directory));
             items.eraseDeleted();
             items.put(new ItemKey("other", "later"), text("later"), List.of());
         }
-        beforeChange = file -> {};
+        beforeChange = _ -> {};
 
         assertThat(crashes).hasSizeGreaterThan(20);
         for (DirectoryContent crash : crashes) {
@@ -207,7 +207,7 @@ final class EraseDeletedTest {
             try (EmbeddedItemStore items = open(directory)) {
                 writeAndDeleteSecrets(items);
                 left.set(failing);
-                beforeChange = file -> {
+                beforeChange = _ -> {
                     if (left.decrementAndGet() == 0) {
                         throw new IOException("no space left");
                     }
@@ -217,7 +217,7 @@ final class EraseDeletedTest {
                 } catch (StoreUnavailableException e) {
                     assertThat(e).hasMessageContaining("no space left");
                 }
-                beforeChange = file -> {};
+                beforeChange = _ -> {};
                 put(items, "later", "later");
                 assertThat(directory.resolve(ItemFiles.DRAFT)).doesNotExist();
                 assertRecoversAndErases(DirectoryContent.of(directory));
@@ -268,7 +268,7 @@ final class EraseDeletedTest {
 
             items.eraseDeleted();
 
-            beforeChange = file -> {};
+            beforeChange = _ -> {};
             assertThat(root.resolve(ItemFiles.DRAFT)).doesNotExist();
             assertItems(items);
         }
@@ -355,8 +355,8 @@ final class EraseDeletedTest {
         ItemStore metered = new StoreUsageCounter().metered(store.items());
         return new TestProcess(
                 store.objects(),
-                new ItemsByCause(cause -> metered),
-                new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run),
+                new ItemsByCause(_ -> metered),
+                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run),
                 TidemarkSettings.DEFAULT.withMaintenance(MaintenanceSettings.ONLY_PROCESS));
     }
 

@@ -54,7 +54,7 @@ class FailingDiskTest {
             assertFails(Effect.NONE, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
             assertThat(store.get(KEY)).contains(FIRST);
         }
-        ItemStoreDiskRecorder.fail(event -> false);
+        ItemStoreDiskRecorder.fail(_ -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(FIRST, Optional.of(SECOND));
     }
@@ -84,14 +84,14 @@ class FailingDiskTest {
         ItemStoreDiskRecorder.fail(event -> event.equals(new ItemDiskEvent.ItemFileSynced(StoreFile.WRITES)));
         assertFails(Effect.UNKNOWN, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
         assertThat(store.get(KEY)).contains(FIRST);
-        ItemStoreDiskRecorder.fail(event -> false);
+        ItemStoreDiskRecorder.fail(_ -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(FIRST, Optional.of(SECOND));
     }
 
     @Test
     void acknowledgedWritesAreKeptIfTheStoreIsClosedOnAFullDisk() {
-        ItemStoreDiskRecorder.fail(event -> true);
+        ItemStoreDiskRecorder.fail(_ -> true);
         assertFails(Effect.NONE, Kind.DISK, () -> store.put(OTHER, SECOND, List.of()));
         assertContainsAfterReopening(FIRST, Optional.empty());
     }
@@ -120,7 +120,7 @@ class FailingDiskTest {
             assertFails(Effect.NONE, Kind.DISK, () -> store.put(OTHER, SECOND, List.of()));
             assertThat(store.get(KEY)).contains(numbered(written));
         }
-        ItemStoreDiskRecorder.fail(event -> false);
+        ItemStoreDiskRecorder.fail(_ -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(numbered(written), Optional.of(SECOND));
     }
@@ -132,9 +132,9 @@ class FailingDiskTest {
         assertThat(store.get(KEY)).contains(FIRST);
         assertFails(Effect.NONE, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
 
-        ItemStoreDiskRecorder.fail(event -> false);
+        ItemStoreDiskRecorder.fail(_ -> false);
         store.put(OTHER, SECOND, List.of());
-        restartAfterKill(event -> false);
+        restartAfterKill(_ -> false);
         assertContainsAfterReopening(FIRST, Optional.of(SECOND));
     }
 

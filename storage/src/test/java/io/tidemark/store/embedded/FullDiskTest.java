@@ -90,7 +90,7 @@ final class FullDiskTest {
         log = new TestProcess(
                 objects,
                 items,
-                new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run),
+                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run),
                 TidemarkSettings.DEFAULT.withMaintenance(MaintenanceSettings.ONLY_PROCESS));
         Stream.of(OLD, KEPT).forEach(name -> log.topics().create(new NewTopic(name.value(), Optional.of(1), Map.of())));
         maintain(1);

@@ -57,14 +57,14 @@ final class ItemStoreDiskRecorder {
         record UpdateAcknowledged(int update) implements ItemDiskEvent {}
     }
 
-    private static volatile Predicate<ItemDiskEvent> fault = event -> false;
+    private static volatile Predicate<ItemDiskEvent> fault = _ -> false;
 
     static EmbeddedItemStore openStore(Path directory) throws IOException {
         return openStore(directory, () -> {});
     }
 
     static EmbeddedItemStore openStore(Path directory, Runnable syncObjects) throws IOException {
-        return openStore(directory, syncObjects, event -> false);
+        return openStore(directory, syncObjects, _ -> false);
     }
 
     /** Opens the store on a disk that already fails; see {@link #fail}. */

@@ -49,7 +49,7 @@ class MeteredStoreTest {
     void largeUploadCostsAPutForEachPartAndTwoMore(int mebibytes, int puts) {
         Bytes part = Bytes.wrap(new byte[1 << 20]);
         try (ObjectWriter writer = objects.write("large")) {
-            IntStream.range(0, mebibytes).forEach(i -> writer.append(part));
+            IntStream.range(0, mebibytes).forEach(_ -> writer.append(part));
             writer.commitIfAbsent();
         }
 

@@ -40,7 +40,7 @@ final class ThrottlingRetryTest {
 
     @Test
     void refusedWriteIsRepeatedAndAppliesOnce() {
-        faults.fail(call -> faults.count() < ThrottlingRetry.BRIEF_ATTEMPTS);
+        faults.fail(_ -> faults.count() < ThrottlingRetry.BRIEF_ATTEMPTS);
 
         countUp();
 
@@ -59,7 +59,7 @@ final class ThrottlingRetryTest {
     @ParameterizedTest
     @EnumSource(value = Kind.class, names = "THROTTLED", mode = EnumSource.Mode.EXCLUDE)
     void otherFailureIsNotRepeated(Kind kind) {
-        faults.withCause(kind).fail(call -> true);
+        faults.withCause(kind).fail(_ -> true);
 
         assertThatThrownBy(this::countUp).isInstanceOf(StoreUnavailableException.class);
 
@@ -68,7 +68,7 @@ final class ThrottlingRetryTest {
 
     @Test
     void lastingThrottlingReachesTheCallerWithinTheBriefTime() {
-        faults.fail(call -> true);
+        faults.fail(_ -> true);
 
         assertThatThrownBy(this::countUp)
                 .isInstanceOfSatisfying(
@@ -83,7 +83,7 @@ final class ThrottlingRetryTest {
 
     @Test
     void callThatHasUsedUpTheBriefTimeIsNotRepeated() {
-        faults.beforeCall(1, () -> env.passes(ThrottlingRetry.BRIEF_TIME)).fail(call -> true);
+        faults.beforeCall(1, () -> env.passes(ThrottlingRetry.BRIEF_TIME)).fail(_ -> true);
 
         assertThatThrownBy(() -> items.put(KEY, Item.EMPTY, List.of())).isInstanceOf(StoreUnavailableException.class);
 

@@ -30,7 +30,7 @@ public final class FuzzedRecordValues implements FuzzedParser {
             {"name":"parts","type":{"type":"array","items":["null","boolean","float","double","string","bytes","Order",
               {"type":"fixed","name":"F","size":2},{"type":"enum","name":"E","symbols":["X"]},
               {"type":"map","values":{"type":"array","items":"null"}}]}}]}
-            """, List.of()), bytes -> {});
+            """, List.of()), _ -> {});
 
     private final Codec protobuf = Codec.of(ProtobufSchema.parse("""
             syntax = "proto3";
@@ -44,7 +44,7 @@ public final class FuzzedRecordValues implements FuzzedParser {
               google.protobuf.Timestamp at = 6; google.protobuf.Duration took = 7; google.protobuf.Value free = 8;
               google.protobuf.Any any = 9; google.protobuf.FieldMask mask = 10; google.protobuf.StringValue note = 11;
             }
-            """, List.of()), bytes -> {});
+            """, List.of()), _ -> {});
 
     @Override
     public List<byte[]> examples() {

@@ -161,28 +161,28 @@ final class AdminMatchesKafkaIT {
     }
 
     private static void addTopicRequests(Map<String, IntFunction<AbstractRequest>> requests) {
-        requests.put("create with a null config", id -> create("retention.ms", null));
-        requests.put("create with an empty list", id -> create("cleanup.policy", ""));
-        requests.put("create with an empty number", id -> create("retention.ms", ""));
+        requests.put("create with a null config", _ -> create("retention.ms", null));
+        requests.put("create with an empty list", _ -> create("cleanup.policy", ""));
+        requests.put("create with an empty number", _ -> create("retention.ms", ""));
         requests.put("create with replicas", id -> create(Map.of(0, List.of(id), 1, List.of(id))));
         requests.put("create with a gap in the partitions", id -> create(Map.of(0, List.of(id), 2, List.of(id))));
-        requests.put("create on an unknown broker", id -> create(Map.of(0, List.of(NO_BROKER))));
+        requests.put("create on an unknown broker", _ -> create(Map.of(0, List.of(NO_BROKER))));
         requests.put("create on one broker twice", id -> create(Map.of(0, List.of(id, id))));
-        requests.put("create without replicas", id -> create(Map.of(0, List.of())));
+        requests.put("create without replicas", _ -> create(Map.of(0, List.of())));
         requests.put("grow with replicas", id -> grow(growth(TOPIC, 2, List.of(id))));
         requests.put("grow with too few replicas", id -> grow(growth(TOPIC, 3, List.of(id))));
-        requests.put("grow on an unknown broker", id -> grow(growth(TOPIC, 2, List.of(NO_BROKER))));
+        requests.put("grow on an unknown broker", _ -> grow(growth(TOPIC, 2, List.of(NO_BROKER))));
         requests.put("grow to the same count", id -> grow(growth(TOPIC, 1, List.of(id))));
         requests.put("grow twice", id -> grow(growth(TOPIC, 2, List.of(id)), growth(TOPIC, 2, List.of(id))));
         requests.put("grow an invalid name", id -> grow(growth("a b", 2, List.of(id))));
         requests.put(
                 "delete twice",
-                id -> delete(new DeleteTopicState().setName(TOPIC), new DeleteTopicState().setName(TOPIC)));
+                _ -> delete(new DeleteTopicState().setName(TOPIC), new DeleteTopicState().setName(TOPIC)));
         requests.put(
                 "delete by name and id",
-                id -> delete(new DeleteTopicState().setName(TOPIC).setTopicId(new Uuid(7, 7))));
-        requests.put("delete without name and id", id -> delete(new DeleteTopicState().setName(null)));
-        requests.put("delete an invalid name", id -> delete(new DeleteTopicState().setName("a b")));
+                _ -> delete(new DeleteTopicState().setName(TOPIC).setTopicId(new Uuid(7, 7))));
+        requests.put("delete without name and id", _ -> delete(new DeleteTopicState().setName(null)));
+        requests.put("delete an invalid name", _ -> delete(new DeleteTopicState().setName("a b")));
     }
 
     private static void addConfigRequests(Map<String, IntFunction<AbstractRequest>> requests) {
@@ -191,17 +191,17 @@ final class AdminMatchesKafkaIT {
                 for (String value : Arrays.asList("1", "compact", "", null)) {
                     requests.put(
                             operation + " " + name + "=" + value,
-                            id -> alter(changes(CONFIGS, change(operation, name, value))));
+                            _ -> alter(changes(CONFIGS, change(operation, name, value))));
                 }
             }
         }
         requests.put(
                 "alter a config twice",
-                id -> alter(changes(
+                _ -> alter(changes(
                         CONFIGS, change(OpType.SET, "segment.ms", "1"), change(OpType.DELETE, "segment.ms", null))));
-        requests.put("alter a topic twice", id -> alter(changes(CONFIGS), changes(CONFIGS)));
+        requests.put("alter a topic twice", _ -> alter(changes(CONFIGS), changes(CONFIGS)));
         requests.put(
-                "alter an unknown topic", id -> alter(changes(new ConfigResource(ConfigResource.Type.TOPIC, "none"))));
+                "alter an unknown topic", _ -> alter(changes(new ConfigResource(ConfigResource.Type.TOPIC, "none"))));
         requests.put(
                 "delete a config of the broker",
                 id -> alter(changes(
@@ -209,12 +209,12 @@ final class AdminMatchesKafkaIT {
                         change(OpType.DELETE, "leader.replication.throttled.rate", null))));
         requests.put(
                 "replace with null",
-                id -> replace(new AlterConfigsRequestData.AlterableConfig()
+                _ -> replace(new AlterConfigsRequestData.AlterableConfig()
                         .setName("segment.ms")
                         .setValue(null)));
         requests.put(
                 "replace a config twice",
-                id -> replace(
+                _ -> replace(
                         new AlterConfigsRequestData.AlterableConfig()
                                 .setName("segment.ms")
                                 .setValue("1"),
@@ -229,13 +229,13 @@ final class AdminMatchesKafkaIT {
             for (String name : List.of("", "none", "a b")) {
                 requests.put(
                         "describe " + type + " '" + name + "'",
-                        id -> describeWithEmptyList(new ConfigResource(type, name)));
+                        _ -> describeWithEmptyList(new ConfigResource(type, name)));
             }
         }
         for (byte type : new byte[] {2, 4, 8, 16, 32, 99}) {
             requests.put(
                     "list resources of type " + type,
-                    id -> new ListConfigResourcesRequest.Builder(
+                    _ -> new ListConfigResourcesRequest.Builder(
                                     new ListConfigResourcesRequestData().setResourceTypes(List.of(type)))
                             .build());
         }
@@ -247,40 +247,40 @@ final class AdminMatchesKafkaIT {
             for (String value : Arrays.asList("1", "50000", "read_committed", "", null)) {
                 String what = " of a group " + name + "=" + value;
                 for (OpType operation : OpType.values()) {
-                    requests.put(operation + what, id -> alter(changes(group, change(operation, name, value))));
+                    requests.put(operation + what, _ -> alter(changes(group, change(operation, name, value))));
                 }
                 requests.put(
                         "replace" + what,
-                        id -> replace(
+                        _ -> replace(
                                 group,
                                 new AlterConfigsRequestData.AlterableConfig()
                                         .setName(name)
                                         .setValue(value)));
             }
         }
-        requests.put("alter a group twice", id -> alter(changes(group), changes(group)));
+        requests.put("alter a group twice", _ -> alter(changes(group), changes(group)));
         requests.put(
                 "alter a group without a name",
-                id -> alter(changes(
+                _ -> alter(changes(
                         new ConfigResource(ConfigResource.Type.GROUP, ""),
                         change(OpType.SET, "streams.num.standby.replicas", "1"))));
     }
 
     private static void addClusterRequests(Map<String, IntFunction<AbstractRequest>> requests) {
         requests.put("reassign to the same broker", id -> reassign(TOPIC, 0, List.of(id)));
-        requests.put("reassign to an unknown broker", id -> reassign(TOPIC, 0, List.of(NO_BROKER)));
-        requests.put("reassign to no broker", id -> reassign(TOPIC, 0, List.of()));
+        requests.put("reassign to an unknown broker", _ -> reassign(TOPIC, 0, List.of(NO_BROKER)));
+        requests.put("reassign to no broker", _ -> reassign(TOPIC, 0, List.of()));
         requests.put("reassign an unknown partition", id -> reassign(TOPIC, 5, List.of(id)));
         requests.put("reassign an unknown topic", id -> reassign("none", 0, List.of(id)));
-        requests.put("cancel a reassignment", id -> reassign(TOPIC, 0, null));
+        requests.put("cancel a reassignment", _ -> reassign(TOPIC, 0, null));
         requests.put(
                 "list reassignments",
-                id -> new ListPartitionReassignmentsRequest.Builder(new ListPartitionReassignmentsRequestData())
+                _ -> new ListPartitionReassignmentsRequest.Builder(new ListPartitionReassignmentsRequestData())
                         .build());
         for (ElectionType type : ElectionType.values()) {
             requests.put(
                     "elect " + type,
-                    id -> new ElectLeadersRequest.Builder(
+                    _ -> new ElectLeadersRequest.Builder(
                                     type,
                                     List.of(
                                             new TopicPartition(TOPIC, 0),
@@ -288,28 +288,28 @@ final class AdminMatchesKafkaIT {
                                             new TopicPartition("none", 0)),
                                     60_000)
                             .build());
-            requests.put("elect all " + type, id -> new ElectLeadersRequest.Builder(type, null, 60_000).build());
+            requests.put("elect all " + type, _ -> new ElectLeadersRequest.Builder(type, null, 60_000).build());
         }
         for (String topic : List.of("__cluster_metadata", TOPIC)) {
             requests.put(
                     "quorum of " + topic,
-                    id -> new DescribeQuorumRequest.Builder(
+                    _ -> new DescribeQuorumRequest.Builder(
                                     DescribeQuorumRequest.singletonRequest(new TopicPartition(topic, 0)))
                             .build());
         }
-        requests.put("describe quotas", id -> new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all()).build());
+        requests.put("describe quotas", _ -> new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all()).build());
         requests.put(
                 "describe a user",
-                id -> new DescribeUserScramCredentialsRequest.Builder(new DescribeUserScramCredentialsRequestData()
+                _ -> new DescribeUserScramCredentialsRequest.Builder(new DescribeUserScramCredentialsRequestData()
                                 .setUsers(
                                         List.of(new DescribeUserScramCredentialsRequestData.UserName().setName("ann"))))
                         .build());
         requests.put(
                 "log in",
-                id -> new SaslHandshakeRequest.Builder(new SaslHandshakeRequestData().setMechanism("PLAIN")).build());
+                _ -> new SaslHandshakeRequest.Builder(new SaslHandshakeRequestData().setMechanism("PLAIN")).build());
         requests.put(
                 "abort in an unknown topic",
-                id -> new WriteTxnMarkersRequest.Builder(List.of(new WriteTxnMarkersRequest.TxnMarkerEntry(
+                _ -> new WriteTxnMarkersRequest.Builder(List.of(new WriteTxnMarkersRequest.TxnMarkerEntry(
                                 1,
                                 (short) 0,
                                 0,
@@ -368,7 +368,7 @@ final class AdminMatchesKafkaIT {
                         .setName("share.session.timeout.ms")
                         .setValue("050000"));
         replacement.data().setValidateOnly(false);
-        assertThat(side.errors(id -> replacement)).containsOnlyKeys(Errors.NONE);
+        assertThat(side.errors(_ -> replacement)).containsOnlyKeys(Errors.NONE);
         set(admin, group, "share.auto.offset.reset", "by_duration:PT1H");
         admin.deleteConsumerGroups(List.of(group.name())).all().get();
     }

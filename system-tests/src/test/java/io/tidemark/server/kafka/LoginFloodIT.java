@@ -139,7 +139,7 @@ class LoginFloodIT {
         try (RawClient late = loggedIn()) {
             assertServed(late);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -149,7 +149,7 @@ final class ServerReplacementIT {
     @Nightly
     void replicaAssignmentOfANewTopicIsAcceptedButChoosesNoLeader() throws Exception {
         Map<Integer, List<Integer>> allOnTheFirst =
-                IntStream.range(0, 64).boxed().collect(Collectors.toMap(number -> number, number -> List.of(1)));
+                IntStream.range(0, 64).boxed().collect(Collectors.toMap(number -> number, _ -> List.of(1)));
         try (TestServer store = new TestServer();
                 KafkaServer first = store.anotherAt(0, MultiServerGroupsIT.SHARED);
                 KafkaServer second = store.anotherAt(0, MultiServerGroupsIT.SHARED);

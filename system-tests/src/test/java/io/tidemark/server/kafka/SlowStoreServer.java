@@ -26,7 +26,7 @@ public final class SlowStoreServer implements StoreInterceptor {
         Duration delay = call.isForObjects() ? OBJECT_DELAY : ITEM_DELAY;
         try {
             Thread.sleep(delay.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return action.get();

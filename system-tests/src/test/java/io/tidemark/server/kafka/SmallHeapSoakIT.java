@@ -103,10 +103,10 @@ final class SmallHeapSoakIT {
 
                 List<Future<?>> running = new ArrayList<>();
                 for (Round round : List.<Round>of(
-                        number -> killProducers(port),
-                        number -> stallConsumers(port, url),
-                        number -> abandonUploads(url),
-                        number -> stallReaders(url),
+                        _ -> killProducers(port),
+                        _ -> stallConsumers(port, url),
+                        _ -> abandonUploads(url),
+                        _ -> stallReaders(url),
                         number -> commitWideOffsets(admin, number))) {
                     running.add(threads.submit(() -> repeat(round)));
                 }
@@ -199,7 +199,7 @@ final class SmallHeapSoakIT {
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                 .build();
         Stream.generate(() -> http.sendAsync(upload, HttpResponse.BodyHandlers.discarding())
-                        .handle((response, timeout) -> true))
+                        .handle((_, _) -> true))
                 .limit(CLIENTS)
                 .toList()
                 .forEach(CompletableFuture::join);

@@ -129,7 +129,7 @@ final class ThrottledClientsIT {
             admin.listOffsets(CLIENTS.stream()
                             .flatMap(client ->
                                     IntStream.range(0, PARTITIONS).mapToObj(i -> new TopicPartition(client, i)))
-                            .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest())))
+                            .collect(Collectors.toMap(partition -> partition, _ -> OffsetSpec.latest())))
                     .all()
                     .get();
         }

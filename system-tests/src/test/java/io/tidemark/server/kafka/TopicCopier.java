@@ -96,7 +96,7 @@ public final class TopicCopier implements AutoCloseable {
     private static ConsumerRecords<String, String> poll(KafkaConsumer<String, String> consumer) {
         try {
             return consumer.poll(Duration.ofMillis(100));
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return ConsumerRecords.empty();
         }
     }
@@ -116,7 +116,7 @@ public final class TopicCopier implements AutoCloseable {
         } catch (ProducerFencedException | InvalidProducerEpochException e) {
             // These errors are fatal for the producer. Stop the copier, so that the test fails.
             throw e;
-        } catch (KafkaException e) {
+        } catch (KafkaException _) {
             untilAnswered(producer::abortTransaction);
             untilAnswered(() -> returnToCommittedOffsets(consumer));
         }

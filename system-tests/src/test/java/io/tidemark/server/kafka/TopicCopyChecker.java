@@ -79,7 +79,7 @@ public final class TopicCopyChecker implements AutoCloseable {
                 }
                 Thread.sleep(10);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -106,9 +106,9 @@ public final class TopicCopyChecker implements AutoCloseable {
                         .partitionsToOffsetAndMetadata()
                         .get()
                         .forEach(this::check);
-            } catch (ExecutionException e) {
+            } catch (ExecutionException _) {
                 // The consumer group has no coordinator at the moment. The loop asks for its offsets again.
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 return;
             }
         }
@@ -146,7 +146,7 @@ public final class TopicCopyChecker implements AutoCloseable {
             return admin.describeConsumerGroups(List.of(TopicCopier.GROUP)).all().get().values().stream()
                     .mapToInt(group -> group.coordinator().port())
                     .findFirst();
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             return OptionalInt.empty();
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -54,7 +54,7 @@ final class HeadlessBrowser implements AutoCloseable {
         private final StringBuilder message = new StringBuilder();
 
         CompletableFuture<JsonNode> to(int id) {
-            return waiting.computeIfAbsent(id, key -> new CompletableFuture<>());
+            return waiting.computeIfAbsent(id, _ -> new CompletableFuture<>());
         }
 
         @Override
@@ -125,7 +125,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 new BufferedReader(new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8));
         for (String line = errors.readLine(); line != null; line = errors.readLine()) {
             if (line.startsWith(LISTENING)) {
-                Thread reader = new Thread(() -> errors.lines().forEach(ignored -> {}), "browser-errors");
+                Thread reader = new Thread(() -> errors.lines().forEach(_ -> {}), "browser-errors");
                 reader.setDaemon(true);
                 reader.start();
                 return new HeadlessBrowser(process, URI.create(line.substring(LISTENING.length())));
@@ -192,7 +192,7 @@ final class HeadlessBrowser implements AutoCloseable {
         ConditionWaiter.holds("the page is loaded again", () -> {
             try {
                 return run("Boolean(document.body?.dataset.ready)").booleanValue();
-            } catch (AssertionError e) {
+            } catch (AssertionError _) {
                 return false; // the old page has ended during the call
             }
         });
@@ -334,7 +334,7 @@ final class HeadlessBrowser implements AutoCloseable {
             // Kill the child processes too. While they write to the profile directory, the test cannot delete it.
             children.forEach(ProcessHandle::destroyForcibly);
             children.forEach(child -> child.onExit().join());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -22,7 +22,7 @@ class PageWithoutServerIT extends PageWithLogins {
     private final TidemarkServer functions = TidemarkServer.start();
 
     @AutoClose
-    private final UnreliableProxy gateway = new UnreliableProxy(functions.url().toString(), request -> Fate.FORWARD);
+    private final UnreliableProxy gateway = new UnreliableProxy(functions.url().toString(), _ -> Fate.FORWARD);
 
     private final String address;
 
@@ -87,7 +87,7 @@ class PageWithoutServerIT extends PageWithLogins {
     @Nightly
     void recordsAreShownAlthoughDamageFailsTheLookupOfTheNewestTime() throws IOException {
         run("write", "damaged", "sound");
-        try (UnreliableProxy api = new UnreliableProxy(gateway.url(), request -> Fate.FORWARD)) {
+        try (UnreliableProxy api = new UnreliableProxy(gateway.url(), _ -> Fate.FORWARD)) {
             api.refuse(500, "The batch at offset 1 is damaged", request -> request.contains("offsets:list"));
 
             openThrough(api, "#/topics/damaged");
@@ -103,7 +103,7 @@ class PageWithoutServerIT extends PageWithLogins {
         run("topics", "create", "once", "--partitions=6");
         AtomicBoolean losesAnswer = new AtomicBoolean();
         try (UnreliableProxy api =
-                new UnreliableProxy(gateway.url(), request -> losesAnswer.get() ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+                new UnreliableProxy(gateway.url(), _ -> losesAnswer.get() ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
             openThrough(api, "#/topics/once?tab=write");
             user.fill("Value", "tea");
             losesAnswer.set(true);

@@ -243,7 +243,7 @@ class StartScriptIT {
         File[] archives = builtScript
                 .resolveSibling("lib")
                 .toFile()
-                .listFiles((folder, name) -> name.matches(".*-commands-.*jsa"));
+                .listFiles((_, name) -> name.matches(".*-commands-.*jsa"));
         assertThat(archives).hasSize(1);
         Files.delete(archives[0].toPath());
         Files.writeString(archives[0].toPath(), "damaged".repeat(1_000));
@@ -287,7 +287,7 @@ class StartScriptIT {
         return Objects.requireNonNull(builtScript
                 .resolveSibling("lib")
                 .toFile()
-                .listFiles((folder, name) -> name.contains("-server-") && name.endsWith(".jsa")));
+                .listFiles((_, name) -> name.contains("-server-") && name.endsWith(".jsa")));
     }
 
     @Test
@@ -321,7 +321,7 @@ class StartScriptIT {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         run(command, java);
         assertThat(directory.resolve("asked")).content().hasLineCount(2);
-        File[] archives = lib.toFile().listFiles((folder, name) -> name.endsWith(".jsa"));
+        File[] archives = lib.toFile().listFiles((_, name) -> name.endsWith(".jsa"));
         assertThat(archives).hasSize(1);
 
         Files.setLastModifiedTime(Files.writeString(archives[0].toPath(), ""), FileTime.fromMillis(0));
@@ -406,7 +406,7 @@ class StartScriptIT {
     }
 
     private static String[] librariesIn(Path home) {
-        return home.resolve("lib").toFile().list((folder, name) -> !name.startsWith("tidemark-"));
+        return home.resolve("lib").toFile().list((_, name) -> !name.startsWith("tidemark-"));
     }
 
     /** Creates a clone with the real POMs and the real Maven, but without sources. Returns its start script. */

@@ -61,7 +61,7 @@ public final class BinaryPage {
                 page.records().add(record());
             }
             return hasTooLarge || (mayHaveSchema && needsDecoded) ? Optional.empty() : Optional.of(page);
-        } catch (IOException | BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (IOException | BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -72,7 +72,7 @@ public record Page(
                     fields.set(name, json.readValueAsTree());
                 }
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();
         }
         fields.path("rows").forEach(rows);

@@ -73,7 +73,7 @@ public record Payload(@Nullable String string, @Nullable ByteBuffer binary, Opti
                     text.indexOf('\uFFFD') < 0
                             ? text
                             : UTF_8.newDecoder().decode(binary.duplicate()).toString());
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return Optional.empty();
         }
     }

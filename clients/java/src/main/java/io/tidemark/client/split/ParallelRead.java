@@ -55,7 +55,7 @@ final class ParallelRead {
             startRequests();
             try {
                 wait(Math.max(1, endMs - nowMs()));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 wasInterrupted = true;
             }
         }

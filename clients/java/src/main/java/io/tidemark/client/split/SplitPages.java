@@ -79,9 +79,9 @@ public final class SplitPages implements AutoCloseable {
     public Optional<Page> next(long wanted) {
         try {
             Optional<Page> page = running.map(splits -> splits.next(wanted));
-            page.filter(Page::isLast).ifPresent(last -> close());
+            page.filter(Page::isLast).ifPresent(_ -> close());
             return page;
-        } catch (ChainNeeded e) {
+        } catch (ChainNeeded _) {
             close();
             maxParallel = 1;
             return Optional.empty();

@@ -36,7 +36,7 @@ public final class AwsSignature implements Credentials {
     private static Optional<String> configuredRegion() {
         try {
             return Optional.of(new DefaultAwsRegionProviderChain().getRegion().id());
-        } catch (SdkException e) {
+        } catch (SdkException _) {
             return Optional.empty();
         }
     }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /** Says who sends a request. It is asked for each attempt, because credentials expire. */
 @FunctionalInterface
 public interface Credentials {
-    Credentials NONE = (method, uri, body) -> Map.of();
+    Credentials NONE = (_, _, _) -> Map.of();
 
     /** Returns the headers to add. An exception fails the request, which is then not sent. */
     Map<String, String> headersFor(String method, URI uri, byte[] body);
@@ -35,7 +35,7 @@ public interface Credentials {
     }
 
     static Credentials password(String user, Supplier<String> password) {
-        return (method, uri, body) -> Map.of(
+        return (_, _, _) -> Map.of(
                 "Authorization",
                 "Basic "
                         + Base64.getEncoder()
@@ -43,7 +43,7 @@ public interface Credentials {
     }
 
     static Credentials token(Supplier<String> token) {
-        return (method, uri, body) -> {
+        return (_, _, _) -> {
             String text = token.get();
             if (!text.matches("\\p{Graph}+")) {
                 throw new IllegalArgumentException(

@@ -38,7 +38,7 @@ public final class Endpoints {
                             && uri.getScheme().matches("https?")
                             && uri.getUserInfo() == null
                             && uri.getQuery() == null);
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

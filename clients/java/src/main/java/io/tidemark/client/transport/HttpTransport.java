@@ -135,7 +135,7 @@ public final class HttpTransport implements AutoCloseable {
                                 .setValidateAfterInactivity(CHECK_AFTER_IDLE_MS, TimeUnit.MILLISECONDS)
                                 .build())
                         .build())
-                .setKeepAliveStrategy((response, context) -> TimeValue.ofSeconds(MAX_IDLE_SECONDS))
+                .setKeepAliveStrategy((_, _) -> TimeValue.ofSeconds(MAX_IDLE_SECONDS))
                 .setRoutePlanner(through.<HttpRoutePlanner>map(DefaultProxyRoutePlanner::new)
                         .orElseGet(() -> new SystemDefaultRoutePlanner(null)))
                 .setDefaultCredentialsProvider(proxyLogin.orElse(null))
@@ -144,7 +144,7 @@ public final class HttpTransport implements AutoCloseable {
                         .setProtocolUpgradeEnabled(false)
                         .build())
                 .setUserAgent("tidemark")
-                .setDefaultCookieSpecRegistry(name -> null)
+                .setDefaultCookieSpecRegistry(_ -> null)
                 .disableCookieManagement()
                 .disableAutomaticRetries()
                 .disableRedirectHandling()
@@ -184,7 +184,7 @@ public final class HttpTransport implements AutoCloseable {
         }
         // The timeout of a socket does not end a write to a server that has stopped reading.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        var _ = answered.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        var _ = answered.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(_ -> request.cancel());
         isAbandoned.ifPresent(check -> cancelIf(check, request, answered));
         HttpClientContext context = HttpClientContext.create();
         try {

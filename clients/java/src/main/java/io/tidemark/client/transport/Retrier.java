@@ -94,7 +94,7 @@ public final class Retrier {
 
     /** Ends after the time, and also if the thread is interrupted. */
     public Outcome send(Request request, Duration time) {
-        return send(request, time, response -> false);
+        return send(request, time, _ -> false);
     }
 
     /** @param isLast whether to return this answer, although its status is temporary */

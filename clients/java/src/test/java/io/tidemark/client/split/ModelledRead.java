@@ -29,7 +29,7 @@ final class ModelledRead {
     /** A function beyond this number is refused. */
     int functions = Integer.MAX_VALUE;
 
-    LongPredicate isOutage = nowMs -> false;
+    LongPredicate isOutage = _ -> false;
 
     /** Says for each request whether it fails. It does so only at its end, which wastes the most time. */
     BooleanSupplier fails = () -> false;

@@ -38,7 +38,7 @@ final class ModelledTopic {
     final boolean mixes;
 
     /** Selects offsets. Each gives one record. */
-    LongPredicate matches = offset -> true;
+    LongPredicate matches = _ -> true;
 
     /** What a record needs in a page. */
     long recordBytes = BLOCK * 3 / 2;

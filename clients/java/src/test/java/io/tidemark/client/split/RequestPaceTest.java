@@ -29,7 +29,7 @@ class RequestPaceTest {
     void moreThanOneFailureInFiftyOrAThrottleHalvesOnceAndPauses(
             int width, int failures, boolean isThrottled, int expected) {
         RequestPace pace = new RequestPace(width, 0);
-        int[] started = IntStream.range(0, width).map(any -> pace.start(0)).toArray();
+        int[] started = IntStream.range(0, width).map(_ -> pace.start(0)).toArray();
 
         IntStream.range(0, failures).forEach(i -> pace.failed(started[i], isThrottled, NOW_MS));
 

@@ -19,7 +19,7 @@ class SplitSchedulerTest {
     private static final long GB = 1L << 30;
 
     private static ModelledTopic rareMatches(int partitions, long bytes, int width) {
-        ModelledTopic topic = new ModelledTopic(partitions, any -> bytes / partitions, width, /* mixes= */ true);
+        ModelledTopic topic = new ModelledTopic(partitions, _ -> bytes / partitions, width, /* mixes= */ true);
         topic.matches = offset -> offset % 100 == 99;
         topic.recordBytes = 1_000;
         return topic;
@@ -50,7 +50,7 @@ class SplitSchedulerTest {
     @CsvSource({"false, 1, 6, 18", "false, 74, 100, 135", "true, 1, 18, 45", "true, 74, 60, 135"})
     void exportReadsFarAheadOnlyOfSlowRequests(
             boolean mixes, int msPerMegabyte, int fewestMegabytes, int mostMegabytes) {
-        ModelledRead read = new ModelledRead(new ModelledTopic(6, any -> GB / 6, 32, mixes));
+        ModelledRead read = new ModelledRead(new ModelledTopic(6, _ -> GB / 6, 32, mixes));
         read.overheadMs = 2;
         read.restoreMs = 0;
         read.msPerMegabyte = msPerMegabyte;
@@ -104,7 +104,7 @@ class SplitSchedulerTest {
     @CsvSource({"1, true", "6, true", "100, true", "1000, true", "6, false"})
     void searchThatStopsEarlyHasReadAtMostFourTimesItsChainAndAPage(int partitions, boolean mixes) {
         for (double part : new double[] {0.009, 0.02, 0.05, 0.2}) {
-            ModelledTopic topic = new ModelledTopic(partitions, any -> 40 * GB / partitions, 400, mixes);
+            ModelledTopic topic = new ModelledTopic(partitions, _ -> 40 * GB / partitions, 400, mixes);
             long match = (long) (part * topic.ends[0] * (mixes ? 1 : 4)) + 1;
             topic.matches = offset -> offset == match;
             topic.recordBytes = 1_000;
@@ -127,7 +127,7 @@ class SplitSchedulerTest {
     })
     void exportStaysWithinItsMemory(int partitions, boolean mixes, long recordBytes, long printMs) {
         ModelledTopic topic =
-                new ModelledTopic(partitions, any -> GB * 3 / 4 / partitions, Math.max(32, partitions), mixes);
+                new ModelledTopic(partitions, _ -> GB * 3 / 4 / partitions, Math.max(32, partitions), mixes);
         topic.recordBytes = recordBytes;
         ModelledRead read = new ModelledRead(topic);
         read.printMs = printMs;
@@ -154,8 +154,8 @@ class SplitSchedulerTest {
     })
     void manySmallSplitsGiveWayToTheChainAfterOnePlan(
             int partitions, long megabytes, int width, boolean isSearch, boolean mixes, boolean needsChain) {
-        ModelledTopic topic = new ModelledTopic(partitions, any -> megabytes * 1_000_000 / partitions, width, mixes);
-        topic.matches = offset -> !isSearch;
+        ModelledTopic topic = new ModelledTopic(partitions, _ -> megabytes * 1_000_000 / partitions, width, mixes);
+        topic.matches = _ -> !isSearch;
         ModelledRead read = new ModelledRead(topic);
 
         if (needsChain) {

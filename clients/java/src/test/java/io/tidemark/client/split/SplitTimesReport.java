@@ -65,14 +65,14 @@ public final class SplitTimesReport {
     }
 
     private static ModelledTopic withRareMatches(int partitions, long bytes, int width) {
-        ModelledTopic topic = new ModelledTopic(partitions, any -> bytes / partitions, width, /* mixes= */ true);
+        ModelledTopic topic = new ModelledTopic(partitions, _ -> bytes / partitions, width, /* mixes= */ true);
         topic.matches = offset -> offset % 5_000 == 300;
         topic.recordBytes = 1_000;
         return topic;
     }
 
     private static ModelledRead export(int partitions, int width, boolean mixes, double msPerMegabyte) {
-        return timed(new ModelledTopic(partitions, any -> DAY_BYTES / 10 / partitions, width, mixes), msPerMegabyte)
+        return timed(new ModelledTopic(partitions, _ -> DAY_BYTES / 10 / partitions, width, mixes), msPerMegabyte)
                 .export();
     }
 

@@ -76,7 +76,7 @@ public final class DeleteTopicsApi {
                     : describing.deniedTopic();
         }
         return describing.allowsQuietly(TOPIC, name)
-                ? AdminErrors.existingName(name).then(topics::describe).then(existing -> permissions.deniedTopic())
+                ? AdminErrors.existingName(name).then(topics::describe).then(_ -> permissions.deniedTopic())
                 : permissions.deniedTopic();
     }
 

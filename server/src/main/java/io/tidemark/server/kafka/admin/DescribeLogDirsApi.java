@@ -63,7 +63,7 @@ public final class DescribeLogDirsApi {
 
     private static IntPredicate wanted(DescribeLogDirsRequest request, Topic topic) {
         if (request.isAllTopicPartitions()) {
-            return partition -> true;
+            return _ -> true;
         }
         DescribableLogDirTopic named = request.data().topics().find(topic.name().value());
         Set<Integer> partitions = named == null ? Set.of() : new HashSet<>(named.partitions());

@@ -61,7 +61,7 @@ public final class FindCoordinatorApi {
                 .map(key -> find(key, type, permissions))
                 .toList();
         return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> new FindCoordinatorResponse(new FindCoordinatorResponseData()
+                .thenApply(_ -> new FindCoordinatorResponse(new FindCoordinatorResponseData()
                         .setCoordinators(
                                 found.stream().map(CompletableFuture::join).toList())));
     }

@@ -142,7 +142,7 @@ public final class MetadataApi {
                 && request.allowAutoTopicCreation()
                 && settings.createsTopics()) {
             try {
-                found = source.topicCreation().topic(name).then(allowed -> create(name, source));
+                found = source.topicCreation().topic(name).then(_ -> create(name, source));
             } catch (StoreUnavailableException e) {
                 LOG.warn("cannot create a topic, topic={} reason={}", name, e.toString());
                 // Kafka gives this error while it creates a topic. The other topics of the request get their answer.

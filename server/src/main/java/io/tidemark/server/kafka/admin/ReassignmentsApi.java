@@ -52,7 +52,7 @@ public final class ReassignmentsApi {
             ResultOrError<Topic> found = AdminErrors.existingName(wanted.name()).then(topics::describe);
             Function<ReassignablePartition, ApiError> errors = found instanceof ResultOrError.Success<Topic> topic
                     ? reassign(topic.value(), wanted.partitions(), mayChangeFactor)
-                    : partition -> AdminErrors.of(found);
+                    : _ -> AdminErrors.of(found);
             ReassignableTopicResponse answered = new ReassignableTopicResponse().setName(wanted.name());
             for (ReassignablePartition partition : wanted.partitions()) {
                 ApiError error = errors.apply(partition);

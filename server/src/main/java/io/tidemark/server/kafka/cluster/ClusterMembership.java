@@ -147,7 +147,7 @@ public final class ClusterMembership implements AutoCloseable {
         new ThrottlingRetry(shared.environment().storage(), THROTTLED_HEARTBEAT)
                 .run(
                         shared.own()::heartbeat,
-                        (failure, failures, pause) -> !isClosed
+                        (_, _, pause) -> !isClosed
                                 && pause.plusNanos(shared.nanoTime() - begin).compareTo(HEARTBEAT_INTERVAL) < 0);
     }
 

@@ -137,7 +137,7 @@ final class DescribeShareGroupOffsetsApi {
 
         /** Fails the whole request if the queue cannot be read. Clients silently leave out a partition with an error. */
         private Optional<QueueStatus> status(QueueName name) {
-            return statuses.computeIfAbsent(name, unread -> {
+            return statuses.computeIfAbsent(name, _ -> {
                 ResultOrError<QueueStatus> described = queues.describe(name);
                 if (described instanceof ResultOrError.Success<QueueStatus> found) {
                     source.responseSize().add((long) found.value().partitions().size() * PARTITION_BYTES);

@@ -200,7 +200,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         if (running.isEmpty()) {
             int partitions = topics.describe(CoordinatorPartitionState.TOPIC)
                     .map(Topic::partitionCount)
-                    .orElseGet(missing -> config.offsetsTopicPartitions());
+                    .orElseGet(_ -> config.offsetsTopicPartitions());
             GroupCoordinator service = create();
             CoordinatorMetadataUpdater topicUpdater =
                     new CoordinatorMetadataUpdater(topics, service, environment::nanoTime);
@@ -277,9 +277,9 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private CompletableFuture<Optional<Broker>> coordinatorOf(int partition, long endNanos) {
         Duration left = Duration.ofNanos(endNanos - environment.nanoTime());
         return environment
-                .completeOnTimeout(leaderElection.whenLoaded(partition).thenApply(loaded -> true), false, left)
+                .completeOnTimeout(leaderElection.whenLoaded(partition).thenApply(_ -> true), false, left)
                 .thenComposeAsync(
-                        loaded -> {
+                        _ -> {
                             Optional<Broker> leader = leaderElection.leader(partition);
                             if (leader.isPresent()
                                     || !servers.sharesStores()
@@ -288,7 +288,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                             }
                             return environment
                                     .completeOnTimeout(new CompletableFuture<>(), true, COORDINATOR_POLL_INTERVAL)
-                                    .thenCompose(paused -> coordinatorOf(partition, endNanos));
+                                    .thenCompose(_ -> coordinatorOf(partition, endNanos));
                         },
                         workers);
     }

@@ -231,7 +231,7 @@ final class GroupOffsetRequestHandlers {
                             request.version())));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenApply(done -> new OffsetFetchResponse.Builder(
+                .thenApply(_ -> new OffsetFetchResponse.Builder(
                                 answers.stream().map(CompletableFuture::join).toList())
                         .build(request.version()));
     }

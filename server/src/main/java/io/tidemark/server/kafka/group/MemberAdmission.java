@@ -305,7 +305,7 @@ final class MemberAdmission {
     private static <T> CompletableFuture<T> callAndClose(
             MemberMemory.Admission admission, Supplier<CompletableFuture<T>> call) {
         try {
-            return call.get().whenComplete((response, failure) -> admission.close());
+            return call.get().whenComplete((_, _) -> admission.close());
         } catch (RuntimeException | Error e) {
             admission.close();
             throw e;

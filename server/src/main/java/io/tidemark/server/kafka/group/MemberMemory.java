@@ -100,7 +100,7 @@ final class MemberMemory {
             PartitionCounts topics,
             Map<String, List<String>> matches) {
         Admission admission = new Admission(groupId);
-        GroupSize group = groups.computeIfAbsent(groupId, id -> new GroupSize());
+        GroupSize group = groups.computeIfAbsent(groupId, _ -> new GroupSize());
         boolean hasMembers =
                 !group.members().isEmpty() || group.keys().stream().anyMatch(ClassicMember.class::isInstance);
         long before = group.sizeBytes();
@@ -271,7 +271,7 @@ final class MemberMemory {
     }
 
     private void change(String groupId, Consumer<GroupSize> change) {
-        GroupSize group = groups.computeIfAbsent(groupId, id -> new GroupSize());
+        GroupSize group = groups.computeIfAbsent(groupId, _ -> new GroupSize());
         long before = group.sizeBytes();
         change.accept(group);
         group.forgetUnusedSubscriptions();

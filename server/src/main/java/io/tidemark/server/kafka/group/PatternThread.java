@@ -71,7 +71,7 @@ final class PatternThread {
             return CompletableFuture.completedFuture(firstTry.call(work));
         } catch (CpuLimitException notShort) {
             CompletableFuture<Boolean> turn = new CompletableFuture<>();
-            CompletableFuture<T> matched = turn.thenApply(now -> tryAgain(work));
+            CompletableFuture<T> matched = turn.thenApply(_ -> tryAgain(work));
             long size = patterns.get().stream()
                     .limit(MAX_MEASURED)
                     .mapToLong(PatternThread::sizeOf)

@@ -112,7 +112,7 @@ final class ShareOffsetChangeHandlers {
         request.data()
                 .topics()
                 .forEach(topic -> topic.partitions()
-                        .forEach(partition -> wanted.computeIfAbsent(topic.topicName(), name -> new LinkedHashMap<>())
+                        .forEach(partition -> wanted.computeIfAbsent(topic.topicName(), _ -> new LinkedHashMap<>())
                                 .put(partition.partitionIndex(), partition.startOffset())));
         GroupId group = new GroupId(request.data().groupId());
         NamedTopics topics = new NamedTopics(topicAdmin, wanted.size(), source.responseSize());
@@ -163,7 +163,7 @@ final class ShareOffsetChangeHandlers {
             int number = partitions.get(i).partition();
             long offset = wanted.getOrDefault(number, 0L);
             if (!(logs.get(i) instanceof ResultOrError.Success<PartitionOffsetsAndSize> log)) {
-                return logs.get(i).map(none -> topic);
+                return logs.get(i).map(_ -> topic);
             }
             long end = log.value().offsets().highWatermark();
             if (offset < 0 || offset > end) {
@@ -178,7 +178,7 @@ final class ShareOffsetChangeHandlers {
         }
         return valid.isEmpty()
                 ? ResultOrError.of(topic)
-                : queues.startAt(new QueueName(topic.name(), group), valid).map(moved -> topic);
+                : queues.startAt(new QueueName(topic.name(), group), valid).map(_ -> topic);
     }
 
     CompletableFuture<AbstractResponse> delete(
@@ -220,7 +220,7 @@ final class ShareOffsetChangeHandlers {
         ApiError error = ShareGroups.errorOf(topicAdmin
                 .describe(queue.topic())
                 .then(topic ->
-                        queues.delete(queue).map(gone -> answer.setTopicId(TopicNameResolver.uuid(topic.id())))));
+                        queues.delete(queue).map(_ -> answer.setTopicId(TopicNameResolver.uuid(topic.id())))));
         return error.is(Errors.RESOURCE_NOT_FOUND) ? NO_QUEUE : error;
     }
 }

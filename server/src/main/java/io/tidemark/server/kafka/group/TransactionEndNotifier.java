@@ -72,7 +72,7 @@ final class TransactionEndNotifier {
                 0,
                 result(marker),
                 TransactionVersion.TV_2.featureLevel());
-        CompletableFuture<Void> _ = done.whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> _ = done.whenComplete((_, failure) -> {
             // If the coordinator failed to apply the marker, reload the partition to read the marker again.
             if (failure != null && partition.loads() == loads) {
                 leaderElection.reload(partition, failure);

@@ -43,11 +43,11 @@ final class UnchangedOffsetCommitFilter {
     /**
      * When each recent commit was stored. The key is a hash, because a commit can have megabytes.
      */
-    private final LruCache<UUID, Instant> stored = new LruCache<>(HeapShare.SMALL_CACHE.bytes(), time -> ENTRY_BYTES);
+    private final LruCache<UUID, Instant> stored = new LruCache<>(HeapShare.SMALL_CACHE.bytes(), _ -> ENTRY_BYTES);
 
     /** Hashes of the ids of the group members that use the new consumer protocol (KIP-848). */
     private final LruCache<UUID, Boolean> modernMembers =
-            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), isModern -> ENTRY_BYTES);
+            new LruCache<>(HeapShare.SMALL_CACHE.bytes(), _ -> ENTRY_BYTES);
 
     private final Clock clock;
 
@@ -208,7 +208,7 @@ final class UnchangedOffsetCommitFilter {
                     return offsets.stream().sorted().toList();
                 })
                 // If the offsets cannot be read, the commit goes to the coordinator, which reports any error.
-                .exceptionally(failure -> List.of());
+                .exceptionally(_ -> List.of());
     }
 
     private static OffsetCommitResponseData success(OffsetCommitRequestData commit) {

@@ -202,7 +202,7 @@ final class ConnectionRequestQueue {
         CompletableFuture<Void> previous = CompletableFuture.allOf(
                 started.stream().map(PendingRequest::done).toArray(CompletableFuture[]::new));
         for (PendingRequest next : waiting) {
-            previous = previous.thenCompose(done -> {
+            previous = previous.thenCompose(_ -> {
                 next.start(served, () -> {});
                 return next.done();
             });

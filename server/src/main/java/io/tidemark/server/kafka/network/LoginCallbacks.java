@@ -68,7 +68,7 @@ final class LoginCallbacks implements AuthenticateCallbackHandler {
         try {
             login = Optional.of(security.users().check(name.orElseThrow(), password, client));
             return true;
-        } catch (LoginRefusedException e) {
+        } catch (LoginRefusedException _) {
             return false;
         } catch (LoginNotCheckedException e) {
             throw unchecked(e);

@@ -98,7 +98,7 @@ final class PendingRequest {
 
     /** Returns a future that completes when the response is ready or has failed. It never fails itself. */
     CompletableFuture<Void> done() {
-        return response.handle((written, failure) -> null);
+        return response.handle((_, _) -> null);
     }
 
     private CompletableFuture<KafkaReply> handle(RequestHandlerRegistry served) {
@@ -119,7 +119,7 @@ final class PendingRequest {
         }
         return size.awaitTurn()
                 .thenComposeAsync(
-                        turn -> isReleased ? CompletableFuture.completedFuture(KafkaReply.none()) : handle(served),
+                        _ -> isReleased ? CompletableFuture.completedFuture(KafkaReply.none()) : handle(served),
                         served.workers());
     }
 
@@ -214,7 +214,7 @@ final class PendingRequest {
     /** Releases the request and response buffers as soon as the response is ready or has failed. */
     void release() {
         isReleased = true;
-        CompletableFuture<SerializedResponse> _ = response.whenComplete((written, failure) -> {
+        CompletableFuture<SerializedResponse> _ = response.whenComplete((written, _) -> {
             try {
                 if (written != null) {
                     written.afterSend().run();

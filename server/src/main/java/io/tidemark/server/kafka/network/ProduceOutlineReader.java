@@ -138,7 +138,7 @@ final class ProduceOutlineReader {
 
     private void tags() {
         if (isFlexible) {
-            Runnable tag = () -> next(() -> varint(true, 0, 0, id -> {}), () -> varint(true, 0, 0, this::keep));
+            Runnable tag = () -> next(() -> varint(true, 0, 0, _ -> {}), () -> varint(true, 0, 0, this::keep));
             varint(true, 0, 0, count -> repeat(count, tag));
         }
     }

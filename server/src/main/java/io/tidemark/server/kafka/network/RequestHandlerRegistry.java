@@ -32,7 +32,7 @@ public final class RequestHandlerRegistry {
     private final BooleanSupplier isHeartbeatOverdue;
     private final Function<RequestContext, Permissions> permissions;
     private final Map<ApiKeys, RegisteredHandler> served = new EnumMap<>(ApiKeys.class);
-    private Consumer<String> onDisconnect = connectionId -> {};
+    private Consumer<String> onDisconnect = _ -> {};
 
     private record RegisteredHandler(
             ApiVersion versions, PermissionRule rule, RequestHandler<AbstractRequest> handler) {
@@ -96,7 +96,7 @@ public final class RequestHandlerRegistry {
     public void decorate(ApiKeys api, UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
         served.computeIfPresent(
                 api,
-                (key, registered) -> new RegisteredHandler(
+                (_, registered) -> new RegisteredHandler(
                         registered.versions(), registered.rule(), decorator.apply(registered.handler())));
     }
 

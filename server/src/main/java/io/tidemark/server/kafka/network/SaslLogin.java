@@ -62,7 +62,7 @@ final class SaslLogin extends SaslServerAuthenticator {
     }
 
     private static <T> Map<String, T> forEach(List<String> mechanisms, T value) {
-        return mechanisms.stream().collect(Collectors.toMap(mechanism -> mechanism, mechanism -> value));
+        return mechanisms.stream().collect(Collectors.toMap(mechanism -> mechanism, _ -> value));
     }
 
     @Override

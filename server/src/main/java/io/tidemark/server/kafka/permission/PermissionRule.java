@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * </ul>
  */
 public final class PermissionRule {
-    static final PermissionRule NOTHING = whole((request, caller) -> {});
+    static final PermissionRule NOTHING = whole((_, _) -> {});
 
     private final RequestCheck wholeRequest;
     private final AclOperation entryOperation;

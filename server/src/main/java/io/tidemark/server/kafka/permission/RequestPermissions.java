@@ -166,7 +166,7 @@ public final class RequestPermissions {
     }
 
     private static PermissionRule cluster(AclOperation operation) {
-        return whole((request, caller) -> require(caller, operation, CLUSTER, Resource.CLUSTER_NAME));
+        return whole((_, caller) -> require(caller, operation, CLUSTER, Resource.CLUSTER_NAME));
     }
 
     private static <D> PermissionRule group(AclOperation operation, Class<D> data, Function<D, String> groupId) {

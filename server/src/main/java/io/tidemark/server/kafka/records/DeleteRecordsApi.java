@@ -43,7 +43,7 @@ public final class DeleteRecordsApi {
         return switch (name) {
             case ResultOrError.Failure(var refusal) ->
                 topic.partitions().stream()
-                        .map(partition -> ResultOrError.<Long>failure(refusal))
+                        .map(_ -> ResultOrError.<Long>failure(refusal))
                         .toList();
             case ResultOrError.Success(var topicName) -> {
                 List<PartitionDeletion> entries =

@@ -41,7 +41,7 @@ public record KafkaQuotas(ClientQuotas quotas) {
     private CompletableFuture<KafkaReply> produce(
             RequestHandler<AbstractRequest> handler, ProduceRequest request, ClientRequestContext source) {
         CompletableFuture<?> counted = count(quotas.writes(), source, request.data(), Integer.MAX_VALUE);
-        return handler.handle(request, source).thenCombine(counted, (reply, done) -> reply);
+        return handler.handle(request, source).thenCombine(counted, (reply, _) -> reply);
     }
 
     /** Limits what the fetch reads. It asks {@link #admits} when it has a response. */
@@ -61,7 +61,7 @@ public record KafkaQuotas(ClientQuotas quotas) {
             return CompletableFuture.completedFuture(true);
         }
         return quotas.whenCurrent()
-                .thenApply(done -> counter(quotas.reads(), source)
+                .thenApply(_ -> counter(quotas.reads(), source)
                         .map(counter -> {
                             QuotaCounter.Verdict verdict = counter.countIfItFits(size(response.data(), source));
                             source.throttle().set(verdict.throttleMs(), counter.wasThrottled());
@@ -83,7 +83,7 @@ public record KafkaQuotas(ClientQuotas quotas) {
                 data.setMaxRecords(0);
                 source.throttle().set(MAX_SHARE_THROTTLE_MS, true);
                 // The quota may have been raised.
-                return handler.handle(request, source).thenCombine(quotas.whenCurrent(), (reply, done) -> reply);
+                return handler.handle(request, source).thenCombine(quotas.whenCurrent(), (reply, _) -> reply);
             }
             data.setMaxBytes(atMost(data.maxBytes(), counter.get().freeBytes()));
         }
@@ -91,7 +91,7 @@ public record KafkaQuotas(ClientQuotas quotas) {
                 .thenCompose(reply -> reply.response()
                         .filter(KafkaQuotas::hasRecords)
                         .map(response -> count(quotas.reads(), source, response.data(), MAX_SHARE_THROTTLE_MS)
-                                .thenApply(done -> reply))
+                                .thenApply(_ -> reply))
                         .orElse(CompletableFuture.completedFuture(reply)));
     }
 

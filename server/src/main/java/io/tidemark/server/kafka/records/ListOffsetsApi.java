@@ -82,7 +82,7 @@ public final class ListOffsetsApi {
             ResultOrError<TopicName> name = checked.next();
             for (ListOffsetsPartition partition : topic.partitions()) {
                 ResultOrError<OffsetLookupResult> offset = isSupported(request, partition)
-                        ? name.then(found -> listed.next())
+                        ? name.then(_ -> listed.next())
                         : ResultOrError.failure(KafkaError.UNSUPPORTED_VERSION, "");
                 answered.partitions().add(partition(request, partition.partitionIndex(), offset));
             }

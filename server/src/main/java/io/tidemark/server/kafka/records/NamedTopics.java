@@ -64,7 +64,7 @@ public final class NamedTopics {
 
     /** Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION. */
     public ResultOrError<Topic> get(TopicName name) {
-        return found.computeIfAbsent(name, unread -> isListed ? unknown(name.value()) : topics.describe(name));
+        return found.computeIfAbsent(name, _ -> isListed ? unknown(name.value()) : topics.describe(name));
     }
 
     private static ResultOrError<Topic> unknown(String name) {

@@ -145,7 +145,7 @@ final class PendingShareFetch {
                 Stream.concat(fetched.stream(), request.named().keySet().stream()));
         request.named().forEach((partition, batches) -> {
             if (request.opensSession()) {
-                finder.find(partition, error -> {}).ifPresent(queues::forget);
+                finder.find(partition, _ -> {}).ifPresent(queues::forget);
             } else if (!batches.isEmpty()) {
                 finder.find(partition, details -> response.failAcknowledgements(partition, error(details)))
                         .flatMap(found -> prepare(found, batches, config))

@@ -63,12 +63,12 @@ final class SessionLocks {
                 }
                 RecordLock lock = entry.getValue().lock();
                 Map<Acknowledgement.Type, BitSet> ofLock =
-                        named.computeIfAbsent(lock.first(), absent -> new EnumMap<>(Acknowledgement.Type.class));
+                        named.computeIfAbsent(lock.first(), _ -> new EnumMap<>(Acknowledgement.Type.class));
                 for (; offset <= Math.min(batch.last(), lock.last()); offset++) {
                     if (!entry.getValue().open().get(position(lock, offset))) {
                         return Optional.empty();
                     }
-                    ofLock.computeIfAbsent(batch.type(offset), absent -> new BitSet())
+                    ofLock.computeIfAbsent(batch.type(offset), _ -> new BitSet())
                             .set(position(lock, offset));
                 }
             }

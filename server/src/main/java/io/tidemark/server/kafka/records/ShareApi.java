@@ -93,7 +93,7 @@ public final class ShareApi {
         CompletableFuture<KafkaReply> reply = new PendingShareFetch(services, request, session, source, form).start();
         // A request that closes its session never waits, so this runs on the worker.
         return request.closesSession()
-                ? reply.whenComplete((answer, failure) -> sessions.close(source, request, session))
+                ? reply.whenComplete((_, _) -> sessions.close(source, request, session))
                 : reply;
     }
 

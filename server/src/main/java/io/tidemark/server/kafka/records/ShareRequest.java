@@ -74,7 +74,7 @@ record ShareRequest(
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     List<OffsetBatch> batches = named.computeIfAbsent(
                             new SessionPartition(topic.topicId(), partition.partitionIndex()),
-                            absent -> new ArrayList<>());
+                            _ -> new ArrayList<>());
                     partition
                             .acknowledgementBatches()
                             .forEach(each -> batches.add(
@@ -126,7 +126,7 @@ record ShareRequest(
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     List<OffsetBatch> batches = named.computeIfAbsent(
                             new SessionPartition(topic.topicId(), partition.partitionIndex()),
-                            absent -> new ArrayList<>());
+                            _ -> new ArrayList<>());
                     partition
                             .acknowledgementBatches()
                             .forEach(each -> batches.add(

@@ -45,7 +45,7 @@ final class ShareResponse {
     private PartitionData partition(SessionPartition partition) {
         return partitions.computeIfAbsent(
                 partition,
-                absent -> new PartitionData()
+                _ -> new PartitionData()
                         .setPartitionIndex(partition.number())
                         .setRecords(MemoryRecords.EMPTY));
     }
@@ -108,7 +108,7 @@ final class ShareResponse {
     private Map<Uuid, List<PartitionData>> byTopic() {
         Map<Uuid, List<PartitionData>> topics = new LinkedHashMap<>();
         partitions.forEach(
-                (partition, answer) -> topics.computeIfAbsent(partition.topicId(), absent -> new ArrayList<>())
+                (partition, answer) -> topics.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
                         .add(answer));
         return topics;
     }

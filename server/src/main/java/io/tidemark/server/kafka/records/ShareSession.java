@@ -111,7 +111,7 @@ final class ShareSession {
 
     /** Call {@link #count} after a change of the result. */
     SessionLocks locks(QueuePartition partition) {
-        return locks.computeIfAbsent(partition, absent -> new SessionLocks());
+        return locks.computeIfAbsent(partition, _ -> new SessionLocks());
     }
 
     /** Brings the session's part of the memory pool up to date. */

@@ -68,7 +68,7 @@ public final class AddPartitionsToTxnApi {
         checked.forEach(partition -> partition.map(named::add));
         if (named.size() < partitions.size()) {
             return checked.stream()
-                    .map(partition -> partition.<TopicPartition>then(allowed -> ResultOrError.failure(
+                    .map(partition -> partition.<TopicPartition>then(_ -> ResultOrError.failure(
                             KafkaError.OPERATION_NOT_ATTEMPTED,
                             "Not added: another topic in the request is invalid or not authorized.")))
                     .toList();

@@ -75,7 +75,7 @@ public final class ListTransactionsApi {
     /** Returns a test of whether an id matches the pattern completely. An empty pattern matches all ids. */
     private static Predicate<String> filter(String text, ClientRequestContext source) {
         if (text.isEmpty()) {
-            return id -> true;
+            return _ -> true;
         }
         ClientPattern pattern = ClientPattern.of(text);
         source.responseSize().add(pattern.sizeBytes());

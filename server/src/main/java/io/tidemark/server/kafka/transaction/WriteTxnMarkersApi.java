@@ -37,7 +37,7 @@ public final class WriteTxnMarkersApi {
     public AbstractResponse answer(WriteTxnMarkersRequest request, ClientRequestContext source) {
         Map<Long, Map<TopicPartition, Errors>> errors = new HashMap<>();
         for (TxnMarkerEntry marker : request.markers()) {
-            Map<TopicPartition, Errors> ofProducer = errors.computeIfAbsent(marker.producerId(), id -> new HashMap<>());
+            Map<TopicPartition, Errors> ofProducer = errors.computeIfAbsent(marker.producerId(), _ -> new HashMap<>());
             marker.partitions()
                     .forEach(partition -> ofProducer.put(partition, error(abort(marker, partition, source))));
         }

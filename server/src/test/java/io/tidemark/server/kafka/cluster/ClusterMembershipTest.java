@@ -336,7 +336,7 @@ final class ClusterMembershipTest {
     void slowHeartbeatsStillStartEveryThreeSeconds() {
         Server a = join("a");
         List<Long> starts = a.heartbeatSeconds();
-        a.table.beforeEach((call, number) -> time.sleep(ofSeconds(isHeartbeat(call) ? 2 : 0)));
+        a.table.beforeEach((call, _) -> time.sleep(ofSeconds(isHeartbeat(call) ? 2 : 0)));
 
         time.advance(ofSeconds(11));
 
@@ -471,13 +471,13 @@ final class ClusterMembershipTest {
 
         /** Makes all calls to the table fail. For the other servers, this is the same as a crash. */
         void loseTable() {
-            table.fail(call -> true);
+            table.fail(_ -> true);
         }
 
         /** Returns a list that gets the second in which each later heartbeat starts. */
         List<Long> heartbeatSeconds() {
             List<Long> seconds = new ArrayList<>();
-            table.beforeEach((call, number) -> {
+            table.beforeEach((call, _) -> {
                 if (isHeartbeat(call)) {
                     seconds.add(time.elapsed().toSeconds());
                 }

@@ -114,7 +114,7 @@ final class ThrottledTableTest {
                 .toList();
         sequence += created.size();
         answers.add(writer.produce(
-                        new Sender("a", Optional.empty(), true, false, false, cause -> {}),
+                        new Sender("a", Optional.empty(), true, false, false, _ -> {}),
                         0,
                         () -> new ProduceRequest(Optional.empty(), batches))
                 .thenAccept(results -> {

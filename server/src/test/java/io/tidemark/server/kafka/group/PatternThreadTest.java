@@ -83,7 +83,7 @@ final class PatternThreadTest {
     @Test
     void smallPatternIsMatchedBeforeLargerOnesThatCameEarlier() {
         CompletableFuture<List<String>> large = match(LARGE, 8);
-        CompletableFuture<Boolean> isFirst = match("t0", 8).thenApply(topics -> !large.isDone());
+        CompletableFuture<Boolean> isFirst = match("t0", 8).thenApply(_ -> !large.isDone());
 
         mayMatch.complete(true);
 
@@ -108,7 +108,7 @@ final class PatternThreadTest {
                 1,
                 IntStream.range(0, topics)
                         .mapToObj(i -> "t" + i)
-                        .collect(Collectors.toMap(Function.identity(), t -> 1)));
+                        .collect(Collectors.toMap(Function.identity(), _ -> 1)));
         return patterns.call(() -> counts.matching(pattern), () -> Set.of(pattern));
     }
 }

@@ -63,7 +63,7 @@ final class StoredGroupConfigsTest {
         configs.prepareHeartbeat(GROUP, 0);
         storeSessionTimeout(8_000);
         env.passes(GroupStore.MAX_AGE);
-        calls.fail(call -> true);
+        calls.fail(_ -> true);
 
         configs.prepareHeartbeat(GROUP, 1);
         int callsUntilFailure = calls.count();
@@ -79,7 +79,7 @@ final class StoredGroupConfigsTest {
 
     @Test
     void heartbeatFailsIfTheConfigsWereNeverRead() {
-        calls.fail(call -> true);
+        calls.fail(_ -> true);
 
         assertThatThrownBy(() -> configs.prepareHeartbeat(GROUP, 1)).isInstanceOf(StoreUnavailableException.class);
     }

@@ -46,12 +46,12 @@ final class ConnectionRequestQueueTest {
 
     private RequestHandlerRegistry served() {
         RequestHandlerRegistry served =
-                new RequestHandlerRegistry(Runnable::run, () -> false, context -> Permissions.ALL);
-        served.add(ApiKeys.PRODUCE, (ProduceRequest request, ClientRequestContext context) -> {
+                new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
+        served.add(ApiKeys.PRODUCE, (ProduceRequest _, ClientRequestContext context) -> {
             context.throttle().set(throttleMs, true);
             return start();
         });
-        served.add(ApiKeys.METADATA, (MetadataRequest request, ClientRequestContext context) -> start());
+        served.add(ApiKeys.METADATA, (MetadataRequest _, ClientRequestContext _) -> start());
         return served;
     }
 
@@ -135,8 +135,8 @@ final class ConnectionRequestQueueTest {
         List<Runnable> workers = new ArrayList<>();
         List<MetadataRequest> handled = new ArrayList<>();
         RequestHandlerRegistry transactional =
-                new RequestHandlerRegistry(workers::add, () -> false, context -> Permissions.ALL);
-        transactional.addTransactional(ApiKeys.METADATA, (MetadataRequest request, ClientRequestContext source) -> {
+                new RequestHandlerRegistry(workers::add, () -> false, _ -> Permissions.ALL);
+        transactional.addTransactional(ApiKeys.METADATA, (MetadataRequest request, ClientRequestContext _) -> {
             handled.add(request);
             return new MetadataResponse(new MetadataResponseData(), VERSION);
         });

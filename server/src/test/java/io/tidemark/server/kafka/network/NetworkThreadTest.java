@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the start and the end of connections, and what Kafka's selector does for a request. */
 final class NetworkThreadTest {
     private final NetworkThread network = new NetworkThread(
-            new RequestHandlerRegistry(Runnable::run, () -> false, context -> Permissions.ALL),
+            new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL),
             NetworkLimits.DEFAULT,
             Optional.empty(),
             Time.SYSTEM);

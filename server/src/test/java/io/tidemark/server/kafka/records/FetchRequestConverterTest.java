@@ -71,7 +71,7 @@ final class FetchRequestConverterTest {
     private static TopicNameResolver topics() {
         EmbeddedStore store = EmbeddedStore.inMemory();
         RuntimeEnvironment environment =
-                new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
+                new RuntimeEnvironment(Clock.systemUTC(), new Random(1), _ -> {}, Runnable::run);
         return new TopicNameResolver(new TestProcess(store.objects(), store.items(), environment).topics());
     }
 }

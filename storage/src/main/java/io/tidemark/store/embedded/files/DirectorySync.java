@@ -59,7 +59,7 @@ public final class DirectorySync {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
             return true;
-        } catch (ClosedByInterruptException e) {
+        } catch (ClosedByInterruptException _) {
             return !Thread.interrupted();
         }
     }

@@ -58,7 +58,7 @@ public final class FileModes {
                 Files.setAttribute(file, attribute, value);
             }
             return true;
-        } catch (FileSystemException e) {
+        } catch (FileSystemException _) {
             return false;
         }
     }

@@ -212,7 +212,7 @@ final class FilePerObjectStore implements ObjectStore, Closeable {
         try {
             Files.createLink(target, file);
             return true;
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             return false;
         }
     }

@@ -78,7 +78,7 @@ final class ObjectLister {
                 String name = base + child.getFileName();
                 attributes(child).ifPresent(file -> children.put(file.isDirectory() ? name + "/" : name, file.size()));
             }
-        } catch (NoSuchFileException | NotDirectoryException e) {
+        } catch (NoSuchFileException | NotDirectoryException _) {
             // another thread has deleted the directory meanwhile, because it was empty
             return Map.of();
         } catch (DirectoryIteratorException e) {
@@ -90,7 +90,7 @@ final class ObjectLister {
     private static Optional<BasicFileAttributes> attributes(Path file) throws IOException {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

@@ -107,14 +107,14 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     @Test
     void objectsAreSyncedWhenTheDiskHasSpaceAgain() throws IOException {
         store.putIfAbsent("first", Bytes.utf8("1"));
-        diskFiles.fault = event -> true;
+        diskFiles.fault = _ -> true;
         assertThatThrownBy(store::sync).isInstanceOf(StoreUnavailableException.class);
         store.putIfAbsent("second", Bytes.utf8("2"));
         assertThatThrownBy(store::sync).isInstanceOf(StoreUnavailableException.class);
         assertThat(store.get("first", 0, 9)).contains(Bytes.utf8("1"));
         assertThat(store.list("", "", 9)).hasSize(2);
 
-        diskFiles.fault = event -> false;
+        diskFiles.fault = _ -> false;
         store.sync();
         store.close();
         open();
@@ -124,7 +124,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void putFailsIfTooManyBytesAreWaitingToBeWrittenToDisk() {
-        diskFiles.fault = event -> true;
+        diskFiles.fault = _ -> true;
         Bytes content = Bytes.wrap(new byte[DiskObjectStore.MAX_PACKED_BYTES]);
         int fitting = DiskObjectStore.MAX_NEW_BYTES / content.size();
         for (int i = 0; i < fitting; i++) {

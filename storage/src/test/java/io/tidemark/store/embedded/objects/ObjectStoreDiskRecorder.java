@@ -26,7 +26,7 @@ final class ObjectStoreDiskRecorder implements FileOpener {
     final List<ObjectDiskEvent> events = new ArrayList<>();
 
     /** Selects the file changes and syncs that must fail. A failed operation leaves the file unchanged. */
-    Predicate<ObjectDiskEvent> fault = event -> false;
+    Predicate<ObjectDiskEvent> fault = _ -> false;
 
     /** A recorded event: a file change, an fsync, or the acknowledgement of a store operation. */
     sealed interface ObjectDiskEvent {

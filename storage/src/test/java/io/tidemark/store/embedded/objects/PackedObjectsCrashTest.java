@@ -136,14 +136,14 @@ class PackedObjectsCrashTest {
     private boolean put(SmallObjectDiskStore store, String key, Bytes content, ObjectStoreDiskRecorder files) {
         int failing = random.nextInt(12);
         AtomicInteger count = new AtomicInteger();
-        files.fault = event -> count.getAndIncrement() == failing;
+        files.fault = _ -> count.getAndIncrement() == failing;
         try {
             store.put(Map.of(key, content));
             return true;
-        } catch (StoreUnavailableException e) {
+        } catch (StoreUnavailableException _) {
             return false;
         } finally {
-            files.fault = event -> false;
+            files.fault = _ -> false;
         }
     }
 

@@ -93,7 +93,7 @@ class SmallObjectDiskStoreTest {
             assertContains(0);
             assertThat(store.get("1", 0, OBJECT_BYTES)).isEmpty();
         }
-        files.fault = event -> false;
+        files.fault = _ -> false;
         put(2, 3);
         reopen();
         assertContains(0);
@@ -108,7 +108,7 @@ class SmallObjectDiskStoreTest {
                 && write.bytes().size() > 1
                 && !write.file().equals(Manifest.FILE_NAME);
         store.delete(names(1, 4).toList());
-        files.fault = event -> false;
+        files.fault = _ -> false;
         reopen();
         assertContains(0);
         assertThat(store.list("", "", 9)).hasSize(1);
@@ -126,7 +126,7 @@ class SmallObjectDiskStoreTest {
         assertContains(0);
         assertFailsWithDiskError(() -> store.delete(List.of("0")));
         assertContains(0);
-        files.fault = event -> false;
+        files.fault = _ -> false;
         store.delete(List.of("0"));
         reopen();
         assertThat(store.list("", "", 9)).isEmpty();
@@ -137,7 +137,7 @@ class SmallObjectDiskStoreTest {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());
-        files.fault = event -> false;
+        files.fault = _ -> false;
         assertThat(directory.resolve("1")).exists();
         reopen();
         assertThat(directory.resolve("1")).doesNotExist();
@@ -182,7 +182,7 @@ class SmallObjectDiskStoreTest {
         put(0, 4);
         files.fault = event -> event instanceof Change.Truncated;
         store.delete(names(1, 4).toList());
-        files.fault = event -> false;
+        files.fault = _ -> false;
 
         overwrite("2", 50, 1);
 

@@ -70,8 +70,8 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
     @Override
     public List<Extension> getAdditionalExtensions() {
         return List.of(
-                (BeforeEachCallback) context -> cluster.start(),
-                (AfterTestExecutionCallback) context -> cluster.stop(),
+                (BeforeEachCallback) _ -> cluster.start(),
+                (AfterTestExecutionCallback) _ -> cluster.stop(),
                 new ClusterInstanceParameterResolver(cluster));
     }
 
