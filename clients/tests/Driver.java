@@ -92,11 +92,19 @@ public class Driver {
     private static Object run(Tidemark log, JsonNode job) throws InterruptedException {
         Topic topic = log.topic(job.get("topic").asText())
                 .withForm(Form.valueOf(job.path("form").asText("auto").toUpperCase(Locale.ROOT)));
-        topic = job.has("subject") ? topic.withSubject(job.get("subject").asText()) : topic;
+        if (job.has("subject")) {
+            topic = topic.withSubject(job.get("subject").asText());
+        }
         JsonNode key = job.path("idempotency_key");
-        topic = key.isTextual() ? topic.withIdempotencyKey(key.asText()) : topic;
-        topic = key.asBoolean(true) ? topic : topic.withoutIdempotencyKey();
-        topic = job.has("batch_bytes") ? topic.withBatchBytes(job.get("batch_bytes").asInt()) : topic;
+        if (key.isTextual()) {
+            topic = topic.withIdempotencyKey(key.asText());
+        }
+        if (!key.asBoolean(true)) {
+            topic = topic.withoutIdempotencyKey();
+        }
+        if (job.has("batch_bytes")) {
+            topic = topic.withBatchBytes(job.get("batch_bytes").asInt());
+        }
         switch (job.get("do").asText()) {
             case "create" -> {
                 int partitions = job.path("partitions").asInt(-1);
@@ -364,7 +372,9 @@ public class Driver {
         for (JsonNode header : given.path("headers")) {
             record = record.header(header.get(0).asText(), untagged(header.get(1)));
         }
-        record = given.has("time") ? record.time(Instant.parse(given.get("time").asText())) : record;
+        if (given.has("time")) {
+            record = record.time(Instant.parse(given.get("time").asText()));
+        }
         return given.has("partition") ? record.partition(given.get("partition").asInt()) : record;
     }
 
