@@ -1,8 +1,8 @@
 package io.tidemark;
 
 import io.tidemark.ops.migration.LayoutRaisingItemStore;
-import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.InMemoryTimeIndex;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -27,7 +27,10 @@ public final class LogStores {
     private final RegistryStore registry;
 
     private LogStores(
-            ObjectStore bucket, ItemStore table, Optional<InMemoryTimeIndex> timeIndex, RuntimeEnvironment environment) {
+            ObjectStore bucket,
+            ItemStore table,
+            Optional<InMemoryTimeIndex> timeIndex,
+            RuntimeEnvironment environment) {
         this.items = LayoutRaisingItemStore.of(table);
         this.retryingItems = new RetryingItemStore(items, environment);
         this.objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());

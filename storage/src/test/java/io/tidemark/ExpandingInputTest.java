@@ -86,8 +86,8 @@ final class ExpandingInputTest {
                 2 * LARGE_BYTES,
                 record -> {
                     record.value()
-                            .ifPresent(_ ->
-                                    counted.add(WorkMemory.PROCESS.budget().usedBytes()));
+                            .ifPresent(
+                                    _ -> counted.add(WorkMemory.PROCESS.budget().usedBytes()));
                     return LARGE_BYTES;
                 },
                 RequestDeadline.NONE);

@@ -72,7 +72,7 @@ final class HiddenIfFinder extends TreeScanner<Void, Void> {
         if (hasBranch(assignment.getExpression(), assignment.getVariable().toString())) {
             report(assignment, SELF_ASSIGNMENT);
         }
-        return super.visitAssignment(assignment, unused);
+        return super.visitAssignment(assignment, null);
     }
 
     @Override
@@ -84,7 +84,7 @@ final class HiddenIfFinder extends TreeScanner<Void, Void> {
                 && ignoresItsOnlyParameter(lambda)) {
             report(lambda, FILTER_IGNORES_VALUE);
         }
-        return super.visitMethodInvocation(call, unused);
+        return super.visitMethodInvocation(call, null);
     }
 
     /** Returns whether the expression is a conditional that has the variable as a branch, at any depth. */

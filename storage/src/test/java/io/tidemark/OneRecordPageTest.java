@@ -5,11 +5,11 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.BatchWriter;
@@ -172,7 +172,8 @@ final class OneRecordPageTest {
                         .map(block -> "(offset %d, byte %d, %d)"
                                 .formatted(block.baseOffset(), block.position(), block.maxTimestampMs()));
             case "spans" ->
-                ((BatchLocations.InSegment) TimeIndexEntry.decode(key, item).locations().orElseThrow())
+                ((BatchLocations.InSegment)
+                                TimeIndexEntry.decode(key, item).locations().orElseThrow())
                         .spans().stream()
                                 .map(span -> "(offset %d, byte %d, %d)"
                                         .formatted(span.baseOffset(), span.position(), span.maxTimestampMs()));

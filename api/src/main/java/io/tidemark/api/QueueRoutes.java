@@ -126,7 +126,8 @@ record QueueRoutes(
                 name,
                 wanted.start(),
                 defaults,
-                deadLetters -> request.permissions().check(AclOperation.WRITE, ResourceType.TOPIC, deadLetters.value())));
+                deadLetters ->
+                        request.permissions().check(AclOperation.WRITE, ResourceType.TOPIC, deadLetters.value())));
         if (!created.isNew()) {
             request.changesNothing();
         }
@@ -135,7 +136,8 @@ record QueueRoutes(
     }
 
     /** Returns the wanted configs that the group lacks. Whoever names the dead-letter topic must be able to write to it. */
-    private List<TopicConfigChange> missingConfigs(GroupId group, QueueJson.Creation wanted, PermissionChecker permissions) {
+    private List<TopicConfigChange> missingConfigs(
+            GroupId group, QueueJson.Creation wanted, PermissionChecker permissions) {
         List<TopicConfigChange> all =
                 new ArrayList<>(wanted.hasDeadLetters() ? QueueAdmin.deadLetterDefaults(group) : List.of());
         wanted.retryBackoff().map(QueueAdmin::retryBackoff).ifPresent(all::add);

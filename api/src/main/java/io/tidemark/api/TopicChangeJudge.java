@@ -15,8 +15,8 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
-import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.ProblemData.Need;
+import io.tidemark.wire.RiskyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,8 @@ import java.util.function.Predicate;
  * @param topic the state that the change is based on. If another request changes it first, the check is repeated.
  * @param allowed the request's list {@code allow}
  */
-record TopicChangeJudge(TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<RiskyChange> allowed) {
+record TopicChangeJudge(
+        TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<RiskyChange> allowed) {
     void checkConfigs(TopicConfig after) {
         List<Need> unconfirmed = new ArrayList<>();
         boolean deletesRows = false;

@@ -59,9 +59,8 @@ public final class CopyReport {
                 .toList();
         double megabytes = batches / 1e6 * BATCH_BYTES;
         for (int round = -1; round < pairs; round++) {
-            double ours = seconds(
-                    target -> new LogCopy(stores(source), stores(target), environment, (_, _) -> _ -> {})
-                            .run(false, _ -> {}));
+            double ours = seconds(target ->
+                    new LogCopy(stores(source), stores(target), environment, (_, _) -> _ -> {}).run(false, _ -> {}));
             double bare = seconds(target -> ParallelTaskRunner.map(
                     environment.executor(),
                     isMerged ? 8 : 128,

@@ -2,8 +2,8 @@ package io.tidemark.cli;
 
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
-import io.tidemark.ops.repair.ErasurePlan;
 import io.tidemark.ops.repair.Cutover;
+import io.tidemark.ops.repair.ErasurePlan;
 import io.tidemark.ops.repair.ReplacedLog;
 import io.tidemark.ops.repair.RevertedSettings;
 import io.tidemark.server.ItemAndObjectStores;

@@ -216,7 +216,8 @@ final class RestoreCommand implements Callable<Integer> {
         // A wrong file name must not show only after hours.
         try (TopicRestoreFile file = TopicRestoreFile.create(output.orElseThrow())) {
             restoreStores(live, restore, text);
-            new SingleTopicRestore(live, restore.newTable(), text, environment).run(new TopicName(topic.get()), key, file);
+            new SingleTopicRestore(live, restore.newTable(), text, environment)
+                    .run(new TopicName(topic.get()), key, file);
         }
     }
 

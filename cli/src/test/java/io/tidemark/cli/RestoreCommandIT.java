@@ -571,8 +571,7 @@ class RestoreCommandIT {
                 restored, live.bucket(), live.region(), live.endpoint(), live.checksums(), live.limits()))) {
             assertThat(new AccessStore(next.items()).load().users())
                     .containsOnlyKeys("ann")
-                    .allSatisfy(
-                            (_, credential) -> assertThat(credential.salt()).containsExactly(2));
+                    .allSatisfy((_, credential) -> assertThat(credential.salt()).containsExactly(2));
         }
     }
 

@@ -124,7 +124,6 @@ final class WarmupRequests {
         return (Context) Proxy.newProxyInstance(
                 Context.class.getClassLoader(),
                 new Class<?>[] {Context.class},
-                (_, method, _) ->
-                        method.getReturnType() == int.class ? (Object) REMAINING_TIME_MS : "primed");
+                (_, method, _) -> method.getReturnType() == int.class ? (Object) REMAINING_TIME_MS : "primed");
     }
 }

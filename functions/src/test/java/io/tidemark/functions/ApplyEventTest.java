@@ -331,8 +331,7 @@ final class ApplyEventTest {
 
     @Test
     void outageAfterAChangeSaysThatTheNextApplyGoesOn() {
-        FaultInjector store =
-                new FaultInjector().fail(_ -> get("a").has("topic_name") && get("b").has("topic_name"));
+        FaultInjector store = new FaultInjector().fail(_ -> get("a").has("topic_name") && get("b").has("topic_name"));
 
         assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("resumes");
         assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store))

@@ -45,11 +45,7 @@ class LongResponsesTest {
         TestProcess tidemark = new TestProcess(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
         host.start(TestDependencies.of(tidemark, CLUSTER_ID, Clock.systemUTC())
                 .with(new SubscriberInvocationConfig(
-                        _ -> Optional.empty(),
-                        100_000,
-                        SubscriberInvocationConfig.NONE.invoker(),
-                        _ -> {},
-                        _ -> {})));
+                        _ -> Optional.empty(), 100_000, SubscriberInvocationConfig.NONE.invoker(), _ -> {}, _ -> {})));
     }
 
     @Test

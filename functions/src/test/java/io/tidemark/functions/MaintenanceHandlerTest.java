@@ -97,9 +97,7 @@ class MaintenanceHandlerTest {
 
     private TestProcess tidemark(Clock clock) {
         return new TestProcess(
-                store.objects(),
-                store.items(),
-                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
+                store.objects(), store.items(), new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
     }
 
     private static MaintenanceHandler handler(TestProcess tidemark) {

@@ -85,9 +85,7 @@ class SlowMaintenanceAlarmTest {
     private static TestProcess tidemark(Clock clock) {
         EmbeddedStore store = EmbeddedStore.inMemory();
         return new TestProcess(
-                store.objects(),
-                store.items(),
-                new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
+                store.objects(), store.items(), new RuntimeEnvironment(clock, new Random(1), _ -> {}, Runnable::run));
     }
 
     /** A clock that advances by {@code perReading} each time it is read, to simulate a slow maintenance run. */

@@ -146,7 +146,8 @@ final class DerivedColumns {
     }
 
     private Mapping ofStructAtTop(Shape.Struct struct) {
-        Mapping.ByField mapping = inside(struct, () -> ofFields(row, struct.fields().get(), 1));
+        Mapping.ByField mapping =
+                inside(struct, () -> ofFields(row, struct.fields().get(), 1));
         if (!mapping.fields().isEmpty()) {
             tags.addIfFits(rowPath, Branches.tagsOf(struct));
         }
@@ -157,7 +158,8 @@ final class DerivedColumns {
         Mapping.ByField mapping = ofFields(row, wholeValue(shape), 1);
         return mapping.fields()
                 .getOrDefault(
-                        WHOLE_VALUE, mapping.note().<Mapping>map(Mapping.Nowhere::new).orElse(Mapping.each(List.of())));
+                        WHOLE_VALUE,
+                        mapping.note().<Mapping>map(Mapping.Nowhere::new).orElse(Mapping.each(List.of())));
     }
 
     private static Map<String, Shape.Field> wholeValue(Shape shape) {
@@ -265,8 +267,8 @@ final class DerivedColumns {
                             .orElse(own);
                 });
         return meaningOf(branch.shape(), depth)
-                .map(meaning ->
-                        Mapping.each(List.of(mapping, ofOwnType(struct, Optional.of(primary), Branch.of(meaning), depth))))
+                .map(meaning -> Mapping.each(
+                        List.of(mapping, ofOwnType(struct, Optional.of(primary), Branch.of(meaning), depth))))
                 .orElse(mapping);
     }
 
@@ -297,7 +299,8 @@ final class DerivedColumns {
     private Mapping ofOwnType(StructColumns struct, Optional<Column> primary, Branch branch, int depth) {
         Optional<Column> found = struct.findBeside(primary, branch.ids());
         if (found.isEmpty() && !reserveFields(1)) {
-            return new Mapping.Nowhere(primary.map(column -> column.path).orElse(struct.pathOf(branch.label())) + TOO_MANY_FIELDS);
+            return new Mapping.Nowhere(
+                    primary.map(column -> column.path).orElse(struct.pathOf(branch.label())) + TOO_MANY_FIELDS);
         }
         Column column = found.orElseGet(() -> {
             Column added = struct.addBeside(++lastId, primary, branch.ids(), branch.label());
@@ -314,8 +317,8 @@ final class DerivedColumns {
     private Mapping orAsText(
             StructColumns struct, Optional<Column> primary, Column column, ColumnFit fit, Branch branch, int depth) {
         return changed(branch.shape(), depth, DerivedValues::textOfWideDecimal)
-                .<Mapping>map(text ->
-                        new Mapping.Either(column.cell(), fit.mapping(), ofOwnType(struct, primary, Branch.of(text), depth)))
+                .<Mapping>map(text -> new Mapping.Either(
+                        column.cell(), fit.mapping(), ofOwnType(struct, primary, Branch.of(text), depth)))
                 .orElse(fit.mapping());
     }
 
@@ -396,8 +399,8 @@ final class DerivedColumns {
         }
         // Release 0.4.0 has put each scalar into JSON text as plain text.
         Shape scalar = isJson && !DerivedValues.isBytes(shape) ? Shape.Scalar.STRING : shape;
-        return Optional.of(
-                new ColumnFit(new Mapping.ToScalar(column.cell(), scalar), DerivedValues.holdsAll(column.type, scalar)));
+        return Optional.of(new ColumnFit(
+                new Mapping.ToScalar(column.cell(), scalar), DerivedValues.holdsAll(column.type, scalar)));
     }
 
     private Optional<ColumnFit> intoNested(Column column, Shape.Nested shape, int depth) {
@@ -414,7 +417,8 @@ final class DerivedColumns {
                 Column element = elementOf(column);
                 Optional<ColumnFit> fit = into(element, given.element().get(), depth);
                 column.type = Types.ListType.ofOptional(list.elementId(), element.type);
-                yield fit.map(each -> new ColumnFit(new Mapping.ToList(column.cell(), each.mapping()), each.holdsAll()));
+                yield fit.map(
+                        each -> new ColumnFit(new Mapping.ToList(column.cell(), each.mapping()), each.holdsAll()));
             }
             case Shape.MapOf given
             when isMapOfStrings(column.type) -> {
@@ -440,7 +444,9 @@ final class DerivedColumns {
         Set<String> fitting = mayGoInto(element, choice, branches);
         List<ColumnFit> fits = new ArrayList<>();
         Mapping mapping = byBranch(element.path, choice, branches, (name, branch) -> {
-            ColumnFit fit = (fitting.contains(name) ? into(element, branch.shape(), depth) : Optional.<ColumnFit>empty())
+            ColumnFit fit = (fitting.contains(name)
+                            ? into(element, branch.shape(), depth)
+                            : Optional.<ColumnFit>empty())
                     .orElseGet(() -> new ColumnFit(misfitOf(element), false));
             fits.add(fit);
             return fit.mapping();
@@ -456,7 +462,8 @@ final class DerivedColumns {
             new StructColumns(column.path, struct, tags)
                     .primaryColumnsById()
                     .forEach((id, field) -> fields.put(id, ofAnything(field)));
-            return new Mapping.ToStruct(column.cell(), new Mapping.ByField(fields, /* isClosed= */ true, Optional.empty()));
+            return new Mapping.ToStruct(
+                    column.cell(), new Mapping.ByField(fields, /* isClosed= */ true, Optional.empty()));
         }
         if (column.type.isListType()) {
             return new Mapping.ToList(column.cell(), ofAnything(elementOf(column)));

@@ -162,8 +162,8 @@ final class RowConverter {
         decodedBytes += decoded.map(value -> value.json().size()).orElse(0);
         if (hasDerived && decoded.isPresent()) {
             Mapping mapping = planOf(RecordPart.VALUE, record, decoded.get()).mapping();
-            notes.addAll(
-                    new ShapeReader("kafka_value", /* checksExactness= */ false).fill(row, mapping, json.orElseThrow()));
+            notes.addAll(new ShapeReader("kafka_value", /* checksExactness= */ false)
+                    .fill(row, mapping, json.orElseThrow()));
         } else if (hasDerived) {
             notes.add("kafka_value: names no schema of the registry");
         }

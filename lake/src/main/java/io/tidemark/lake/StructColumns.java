@@ -163,7 +163,8 @@ final class StructColumns {
                     .findFirst()
                     .or(() -> claims.stream().findFirst())
                     .ifPresentOrElse(
-                            name -> primaries.computeIfAbsent(name, _ -> new ArrayList<>())
+                            name -> primaries
+                                    .computeIfAbsent(name, _ -> new ArrayList<>())
                                     .add(column),
                             () -> free.put(column.name(), column));
         });
@@ -212,7 +213,8 @@ final class StructColumns {
 
     /** Adds a column, whose type the caller must set. */
     Column addBeside(int id, Optional<Column> primary, List<String> typeIds, String label) {
-        String name = primary.map(column -> column.name() + "__" + nameOf(label)).orElseGet(() -> columnNameOf(label));
+        String name =
+                primary.map(column -> column.name() + "__" + nameOf(label)).orElseGet(() -> columnNameOf(label));
         return add(id, name, besideTags(primary, typeIds));
     }
 

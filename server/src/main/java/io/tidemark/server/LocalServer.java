@@ -162,9 +162,11 @@ public final class LocalServer implements AutoCloseable {
         ItemStore items = storeMetrics.metered(stores.items());
         Optional<InMemoryTimeIndex> memoryIndex =
                 stores.embedded().map(_ -> new InMemoryTimeIndex(items, heap.newBudget(ServerPool.TIME_STEPS)));
-        Optional<InMemoryTimeIndexFile> memoryIndexFile = options.location() instanceof StorageBackend.Directory directory
-                ? memoryIndex.map(index -> new InMemoryTimeIndexFile(directory.path().resolve("time-steps"), index))
-                : Optional.empty();
+        Optional<InMemoryTimeIndexFile> memoryIndexFile =
+                options.location() instanceof StorageBackend.Directory directory
+                        ? memoryIndex.map(index ->
+                                new InMemoryTimeIndexFile(directory.path().resolve("time-steps"), index))
+                        : Optional.empty();
         memoryIndexFile.ifPresent(InMemoryTimeIndexFile::load);
         ObjectStore objects = storeMetrics.metered(stores.objects());
         LogStores logStores = memoryIndex.isPresent()

@@ -45,8 +45,7 @@ final class QueueEventMetrics implements QueueEvent.Listener {
     public synchronized void count(QueueName queue, QueueEvent event, long offsets) {
         Map<QueueEvent, CounterDataPoint> series = byQueue.size() < MAX_QUEUES || byQueue.containsKey(queue)
                 ? byQueue.computeIfAbsent(
-                        queue,
-                        _ -> series(queue.group().value(), queue.topic().value()))
+                        queue, _ -> series(queue.group().value(), queue.topic().value()))
                 : series(OTHERS, OTHERS);
         Objects.requireNonNull(series.get(event)).inc(offsets);
     }

@@ -146,7 +146,8 @@ record DeliveryRetryPolicy(Subscription subscription) {
                         shortened(response.error())));
     }
 
-    private Decision afterFailure(SubscriptionCursor cursor, RecordsToDeliver sent, Response.Failed failed, Instant now) {
+    private Decision afterFailure(
+            SubscriptionCursor cursor, RecordsToDeliver sent, Response.Failed failed, Instant now) {
         int count = sent.records().size();
         if (failed.firstFailed().isEmpty() && count > 1) {
             Attempts halved = new Attempts(

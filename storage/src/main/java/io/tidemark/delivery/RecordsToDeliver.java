@@ -78,7 +78,8 @@ record RecordsToDeliver(
         }
         long end = Math.min(stable, collector.cutAt.orElse(fetched.end()));
         int capacity = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
-        return new RecordsToDeliver(collector.records, end, stable, capacity, collector.isTooLarge, collector.uncompared);
+        return new RecordsToDeliver(
+                collector.records, end, stable, capacity, collector.isTooLarge, collector.uncompared);
     }
 
     /** Returns the first offset that needs a call, or {@link #end}. */

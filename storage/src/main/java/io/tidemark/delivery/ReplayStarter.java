@@ -32,8 +32,7 @@ record ReplayStarter(
         SubscriptionStartOffsetLookup startFinder,
         TimeRangeService ranges,
         RuntimeEnvironment environment) {
-    private static final PageLimits ONE_OFFSET =
-            new PageLimits(1, 1, _ -> Integer.MAX_VALUE, RequestDeadline.NONE);
+    private static final PageLimits ONE_OFFSET = new PageLimits(1, 1, _ -> Integer.MAX_VALUE, RequestDeadline.NONE);
 
     /**
      * Starts a new replay in place of the last one, if that is replaceable. Otherwise the same request completes the
@@ -114,8 +113,7 @@ record ReplayStarter(
                 Optional.empty(),
                 RangeQuery.Order.NEWEST,
                 /* follows= */ false);
-        if (ranges.read(query, Optional.empty(), ONE_OFFSET, _ -> {})
-                        instanceof ResultOrError.Success<RangePage> page
+        if (ranges.read(query, Optional.empty(), ONE_OFFSET, _ -> {}) instanceof ResultOrError.Success<RangePage> page
                 && (!page.value().records().isEmpty()
                         || page.value().nextToken().isEmpty())) {
             return page.value().records().stream()

@@ -401,7 +401,8 @@ public final class SubscriptionService {
             if (subscription.deadLetters().isEmpty()) {
                 return SubscriptionCreator.refused("The subscription " + name + " has no dead letters.");
             }
-            return topics.describe(subscription.deadLetters().get()).then(deadLetters -> redrive(subscription, deadLetters));
+            return topics.describe(subscription.deadLetters().get())
+                    .then(deadLetters -> redrive(subscription, deadLetters));
         });
     }
 

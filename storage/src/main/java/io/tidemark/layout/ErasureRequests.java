@@ -93,7 +93,9 @@ public record ErasureRequests(long revision, List<ErasureRequest> requests, long
     }
 
     public ErasureRequests {
-        requests = requests.stream().sorted(Comparator.comparingLong(ErasureRequest::offset)).toList();
+        requests = requests.stream()
+                .sorted(Comparator.comparingLong(ErasureRequest::offset))
+                .toList();
     }
 
     public List<ErasureRequest> where(Predicate<ErasureRequest> wanted) {
@@ -152,7 +154,8 @@ public record ErasureRequests(long revision, List<ErasureRequest> requests, long
         return ConflictRetry.run(environment, MAX_ATTEMPTS, () -> {
             ErasureRequests old = read(items, partition);
             ErasureRequests changed = change.apply(old);
-            ErasureRequests next = new ErasureRequests(old.revision + 1, changed.requests, changed.ranMs, changed.progressMs);
+            ErasureRequests next =
+                    new ErasureRequests(old.revision + 1, changed.requests, changed.ranMs, changed.progressMs);
             ItemCondition unchanged = old.revision == 0
                     ? ItemCondition.absent(REVISION)
                     : ItemCondition.equal(REVISION, ItemValue.of(old.revision));

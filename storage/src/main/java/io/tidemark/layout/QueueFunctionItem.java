@@ -110,8 +110,8 @@ public record QueueFunctionItem(
                 .set("failed", ItemValue.of(failure.map(Failure::atMs).orElse(0L)))
                 .set(
                         "letters",
-                        ItemValue.of(
-                                redrive.map(range -> range.deadLetters().toString()).orElse("")))
+                        ItemValue.of(redrive.map(range -> range.deadLetters().toString())
+                                .orElse("")))
                 .set(
                         "dead",
                         ItemValue.of(redrive.map(range -> range.topic().value()).orElse("")))

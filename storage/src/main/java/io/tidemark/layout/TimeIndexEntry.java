@@ -74,8 +74,8 @@ public record TimeIndexEntry(
         for (long maxMs = previousMaxMs; !left.isEmpty(); ) {
             BatchLocations.InSegment locations = BatchLocations.InSegment.of(segment, left);
             long timestampMs = locations.last().maxTimestampMs();
-            entries.add(
-                    new TimeIndexEntry(timestampMs, left.get(0).baseOffset(), maxMs, fromOffset, Optional.of(locations)));
+            entries.add(new TimeIndexEntry(
+                    timestampMs, left.get(0).baseOffset(), maxMs, fromOffset, Optional.of(locations)));
             maxMs = timestampMs;
             left = left.subList(locations.spans().size(), left.size());
         }
@@ -157,7 +157,8 @@ public record TimeIndexEntry(
 
     /** Returns whether this entry has batch locations in the segment's current object. */
     public boolean hasLocationsIn(LogSegment segment) {
-        return locations.filter(known -> known instanceof BatchLocations.InSegment spans
+        return locations
+                .filter(known -> known instanceof BatchLocations.InSegment spans
                         && spans.object().equals(segment.object()))
                 .isPresent();
     }
@@ -168,7 +169,9 @@ public record TimeIndexEntry(
      */
     public boolean isUsefulFrom(long logStartOffset) {
         return offset > logStartOffset
-                || locations.filter(known -> lastOffsetOf(known) >= logStartOffset).isPresent();
+                || locations
+                        .filter(known -> lastOffsetOf(known) >= logStartOffset)
+                        .isPresent();
     }
 
     private long lastOffsetOf(BatchLocations known) {

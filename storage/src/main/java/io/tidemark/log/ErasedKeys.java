@@ -65,7 +65,8 @@ public final class ErasedKeys {
             return Map.of();
         }
         Map<Bytes, Long> keys = new HashMap<>();
-        for (ErasureRequest request : ErasureRequests.read(items, found.value().id()).where(request -> request.offset() >= from)) {
+        for (ErasureRequest request :
+                ErasureRequests.read(items, found.value().id()).where(request -> request.offset() >= from)) {
             Tombstone tombstone = new Tombstone(name, request.offset(), request.requestedMs());
             hashes.get(tombstone).or(() -> fetchHash(name, request)).ifPresent(hash -> {
                 hashes.put(tombstone, hash);

@@ -4,9 +4,9 @@ import io.tidemark.common.ResultOrError;
 import io.tidemark.concurrent.ParallelTaskRunner;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.log.OffsetFinder.Resolution;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
@@ -88,7 +88,8 @@ public final class ListOffsetsService {
 
     private Optional<Resolution> fromMemory(ListOffsetsRequest request, OffsetQuery entry, PartitionId partition) {
         boolean readsCommitted = request.isolation() == IsolationLevel.READ_COMMITTED;
-        return memoryIndex.flatMap(index -> index.view(partition, entry.timestamp(), readsCommitted))
+        return memoryIndex
+                .flatMap(index -> index.view(partition, entry.timestamp(), readsCommitted))
                 .flatMap(known -> OffsetFinder.fromMemory(known, entry.timestamp(), request.includeTimestamps()));
     }
 

@@ -177,8 +177,7 @@ public final class PartitionFetcher {
     }
 
     private ResultOrError<ResolvedPartition> find(FetchRequest request) {
-        return LeaderEpochValidator.check(request.currentLeaderEpoch())
-                .then(_ -> partitions.find(request.partition()));
+        return LeaderEpochValidator.check(request.currentLeaderEpoch()).then(_ -> partitions.find(request.partition()));
     }
 
     private FetchResult read(

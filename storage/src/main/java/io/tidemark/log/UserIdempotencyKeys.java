@@ -86,9 +86,7 @@ public final class UserIdempotencyKeys {
                     .or(() -> entry.record().partitionByKey(topic.partitionCount()))
                     .orElse(keyless);
             if (topic.hasPartition(partition)) {
-                byPartition
-                        .computeIfAbsent(partition, _ -> new ArrayList<>())
-                        .add(entry.record());
+                byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(entry.record());
             }
         }
         List<Stored> stored = ParallelTaskRunner.map(

@@ -1,10 +1,10 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.concurrent.ParallelLoop;
-import io.tidemark.layout.Frames;
-import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.BatchLocationsCursor;
+import io.tidemark.layout.Frames;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Span;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
@@ -72,7 +72,8 @@ final class AddBatchLocationsStep implements MaintenanceStep {
             next = segment.lastOffset() + 1;
         }
         if (next > first) {
-            BatchLocationsCursor cursor = new BatchLocationsCursor(job.head().timeIndex().indexVersion(), next);
+            BatchLocationsCursor cursor =
+                    new BatchLocationsCursor(job.head().timeIndex().indexVersion(), next);
             items.put(BatchLocationsCursor.key(job.partition()), cursor.encode(), List.of());
         }
         if (next < merged && !isRequested) {

@@ -1,6 +1,7 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.common.Bytes;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.ErasureRequests.ErasureRequest;
 import io.tidemark.layout.ErasureRequests.State;
@@ -8,7 +9,6 @@ import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.maintenance.compaction.SegmentSwapper;
 import io.tidemark.partition.BatchByteRange;
@@ -100,8 +100,8 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
         }
 
         MaintenanceStepResult next() {
-            List<ErasureRequest> over =
-                    stored.where(request -> request.offset() < low || (request.state() == State.FAILED && isDue(request)));
+            List<ErasureRequest> over = stored.where(
+                    request -> request.offset() < low || (request.state() == State.FAILED && isDue(request)));
             if (!over.isEmpty()) {
                 return end(over);
             }
@@ -214,7 +214,9 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             long nowMs = nowMs();
             if (!update(old -> old.changing(
                     missing,
-                    request -> request.offset() < compacted ? request.cleanBelow(compacted, nowMs) : request.failed(nowMs)))) {
+                    request -> request.offset() < compacted
+                            ? request.cleanBelow(compacted, nowMs)
+                            : request.failed(nowMs)))) {
                 return OVERTAKEN;
             }
             List<Long> failed = missing.stream()

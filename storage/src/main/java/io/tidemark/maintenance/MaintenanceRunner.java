@@ -1,7 +1,7 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.concurrent.ParallelLoop;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;

@@ -47,7 +47,8 @@ final class MergePagesStep {
         this.maxAge = maxAge;
         this.limits = limits;
         this.loop = new ParallelLoop(environment.executor(), limits.parallel());
-        this.deleting = objects.isLocal() ? ParallelLoop.ONE : new ParallelLoop(environment.executor(), DELETES_AT_ONCE);
+        this.deleting =
+                objects.isLocal() ? ParallelLoop.ONE : new ParallelLoop(environment.executor(), DELETES_AT_ONCE);
     }
 
     /** The result for each partition, and the number of bytes that were copied for all of them. */

@@ -1,9 +1,9 @@
 package io.tidemark.partition;
 
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.OffsetAndTimestamp;
@@ -22,7 +22,10 @@ import java.util.Optional;
  * @param segment present if the batches are in a segment. Only the segment's item can show that they are still current.
  */
 public record BatchLocation(
-        PartitionSnapshot snapshot, long timestampMs, BatchByteRange range, Optional<BatchLocations.InSegment> segment) {
+        PartitionSnapshot snapshot,
+        long timestampMs,
+        BatchByteRange range,
+        Optional<BatchLocations.InSegment> segment) {
     /**
      * Returns the batch location for a timestamp, with at most one query. Returns empty if a search is needed instead.
      */
@@ -33,8 +36,9 @@ public record BatchLocation(
                 : snapshot.indexEntry(timestampMs).flatMap(entry -> of(entry, snapshot, timestampMs));
         // The index entry can be newer than the head, or refer to deleted records. So the batches may be outside the
         // log.
-        return location.filter(found -> found.range.lastOffset() >= head.offsets().low()
-                && found.range.lastOffset() < head.offsets().high());
+        return location.filter(
+                found -> found.range.lastOffset() >= head.offsets().low()
+                        && found.range.lastOffset() < head.offsets().high());
     }
 
     private static Optional<BatchLocation> of(TimeIndexEntry entry, PartitionSnapshot snapshot, long timestampMs) {
@@ -55,13 +59,15 @@ public record BatchLocation(
             List<BatchReferenceWithOffset> references, PartitionSnapshot snapshot, long timestampMs) {
         for (BatchReferenceWithOffset batch : references) {
             if (batch.maxTimestampMs() >= timestampMs) {
-                return Optional.of(new BatchLocation(snapshot, timestampMs, BatchByteRange.of(batch), Optional.empty()));
+                return Optional.of(
+                        new BatchLocation(snapshot, timestampMs, BatchByteRange.of(batch), Optional.empty()));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<BatchLocation> in(BatchLocations.InSegment segment, PartitionSnapshot snapshot, long timestampMs) {
+    private static Optional<BatchLocation> in(
+            BatchLocations.InSegment segment, PartitionSnapshot snapshot, long timestampMs) {
         for (Span span : segment.spans()) {
             if (span.maxTimestampMs() >= timestampMs) {
                 BatchByteRange range = BatchByteRange.of(segment.objectKey(snapshot.partition()), span);

@@ -53,7 +53,8 @@ record BatchLocationReader(ItemStore items, BatchLoader loader, Executor executo
      * Reads as many batch locations at once as fit into memory. Local reads share no round trip, so they stay small.
      */
     private void searchAll(List<BatchLocation> locations, List<Optional<OffsetAndTimestamp>> matches) {
-        BatchLoader.chunks(locations, BatchLocation::range, loader.objects().isLocal() ? 0 : BatchLoader.CHUNK_SIZE_BYTES)
+        BatchLoader.chunks(
+                        locations, BatchLocation::range, loader.objects().isLocal() ? 0 : BatchLoader.CHUNK_SIZE_BYTES)
                 .forEach(chunk -> matches.addAll(search(chunk)));
     }
 
@@ -66,11 +67,13 @@ record BatchLocationReader(ItemStore items, BatchLoader loader, Executor executo
                 () -> matchesIn(locations, loader.loadEach(ranges, ByteBuffer.allocate(sizeBytes))));
     }
 
-    private static List<Optional<OffsetAndTimestamp>> matchesIn(List<BatchLocation> locations, List<List<StoredBatch>> batches) {
+    private static List<Optional<OffsetAndTimestamp>> matchesIn(
+            List<BatchLocation> locations, List<List<StoredBatch>> batches) {
         List<Optional<OffsetAndTimestamp>> matches = new ArrayList<>(locations.size());
         for (int i = 0; i < locations.size(); i++) {
             // A batch location without a match is left to the search, which has the error for this case.
-            matches.add(CpuBudget.isUsedUp() ? Optional.empty() : locations.get(i).matchIn(batches.get(i)));
+            matches.add(
+                    CpuBudget.isUsedUp() ? Optional.empty() : locations.get(i).matchIn(batches.get(i)));
         }
         return matches;
     }

@@ -48,11 +48,10 @@ public final class BatchProduceService {
     private static final int RECORD_ERROR_BYTES = 256;
 
     /** The value checks of a process without a schema registry. They refuse every value. */
-    public static final Function<TopicName, ValueCheck> NO_REGISTRY =
-            _ -> (_, _) -> Optional.of(new KafkaErrorDetails(
-                    KafkaError.POLICY_VIOLATION,
-                    "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry."
-                            + " Write through the HTTP API or the Kafka API."));
+    public static final Function<TopicName, ValueCheck> NO_REGISTRY = _ -> (_, _) -> Optional.of(new KafkaErrorDetails(
+            KafkaError.POLICY_VIOLATION,
+            "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry."
+                    + " Write through the HTTP API or the Kafka API."));
 
     private final GrowthMemory growth = new GrowthMemory(HeapShare.GROWN_BATCHES.bytes() * 7 / 8);
     private final MemoryBudget recordErrors = new MemoryBudget("record_errors", HeapShare.GROWN_BATCHES.bytes() / 8);

@@ -109,7 +109,8 @@ public final class ConditionalProduceService {
      * Says why the request has no certain partition and offset. A request that passes goes to the same partition each
      * time that it passes, also if partitions are added between its tries. So it cannot be stored twice.
      */
-    private static Optional<String> faultOfPosition(ProduceRecordsRequest request, WriteCondition condition, Topic topic) {
+    private static Optional<String> faultOfPosition(
+            ProduceRecordsRequest request, WriteCondition condition, Topic topic) {
         int count = topic.partitionCount();
         if (count > 1 && request.hasRecordWithoutKeyOrPartition()) {
             return Optional.of("A record with a condition needs a key or a partition, because the topic has " + count

@@ -5,11 +5,11 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.layout.ErasureLink;
+import io.tidemark.layout.ErasureRecord;
+import io.tidemark.layout.ErasureRecord.Scope;
 import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.ErasureRequests.ErasureRequest;
 import io.tidemark.layout.ErasureRequests.State;
-import io.tidemark.layout.ErasureRecord;
-import io.tidemark.layout.ErasureRecord.Scope;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.RowRemoval;
@@ -132,7 +132,8 @@ public record ErasureService(
 
     private ResultOrError<Long> store(ResolvedPartition found, ErasureRequest request) {
         PartitionId id = found.id();
-        Optional<ErasureRequests> stored = ErasureRequests.update(heads.items(), id, environment, old -> add(old, request));
+        Optional<ErasureRequests> stored =
+                ErasureRequests.update(heads.items(), id, environment, old -> add(old, request));
         if (stored.isEmpty()) {
             return contested();
         }
@@ -164,7 +165,8 @@ public record ErasureService(
     }
 
     private static ErasureRequests add(ErasureRequests old, ErasureRequest request) {
-        return old.with(Stream.concat(old.where(other -> other.offset() != request.offset()).stream(), Stream.of(request))
+        return old.with(Stream.concat(
+                        old.where(other -> other.offset() != request.offset()).stream(), Stream.of(request))
                 .limit(ErasureRequests.MAX_REQUESTS)
                 .toList());
     }
@@ -205,6 +207,8 @@ public record ErasureService(
                 stored.in(State.ERASED).size(),
                 stored.in(State.FAILED).size(),
                 stored.requests().get(0).requestedMs(),
-                withOffsets ? Optional.of(sound.stream().map(ErasureRequest::offset).toList()) : Optional.empty());
+                withOffsets
+                        ? Optional.of(sound.stream().map(ErasureRequest::offset).toList())
+                        : Optional.empty());
     }
 }

@@ -90,8 +90,7 @@ final class JoinedUpdates {
     /** Throws like {@link ShareStore#update}. */
     Changed apply(QueuePartition partition, Change change) {
         Line line = lines.compute(
-                partition,
-                (_, old) -> old == null ? newLine(partition) : new Line(old.batcher(), old.requests() + 1));
+                partition, (_, old) -> old == null ? newLine(partition) : new Line(old.batcher(), old.requests() + 1));
         try {
             return line.batcher().run(change);
         } finally {

@@ -220,7 +220,11 @@ final class SharePlan {
         correct(new Correction(token, Correction.Reason.NOT_SENT, offsets(token, State.HELD)));
         if (!offsets(token, State.DEAD).isEmpty()) {
             Lease lease = lease(token);
-            store(token, lease.first(), Math.min(lease.deadlineMs(), nowMs + DEAD_LETTER_RETRY.toMillis()), lease.marks());
+            store(
+                    token,
+                    lease.first(),
+                    Math.min(lease.deadlineMs(), nowMs + DEAD_LETTER_RETRY.toMillis()),
+                    lease.marks());
         }
     }
 
@@ -280,7 +284,8 @@ final class SharePlan {
         boolean waitsForCapacity =
                 !hasCapacityForLeases(1) && leases.values().stream().anyMatch(lease -> !isDue(lease) && lease.isBusy());
         Optional<LeaseToken> oldest = due().stream()
-                .filter(token -> !waitsForCapacity && !isRefused.test(lease(token).first()))
+                .filter(token ->
+                        !waitsForCapacity && !isRefused.test(lease(token).first()))
                 .min(Comparator.comparingLong(token -> lease(token).first()));
         if (oldest.isPresent()) {
             return acquire(oldest, 1, lockTime, (_, _) -> 0);

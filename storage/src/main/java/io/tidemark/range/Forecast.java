@@ -83,7 +83,8 @@ final class Forecast {
     synchronized Demand demand(Filled page) {
         double recordsPerMatch = (before.searched() + searched + 1.0) / (before.matches() + matches + 1);
         double freeBytes = Math.max(0, limits.pageBytes() - page.bytes());
-        double capacity = (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
+        double capacity =
+                (limits.maxRecords() - page.records()) * (limits.maxRecords() > SMALL_PAGE_RECORDS ? MARGIN : 1);
         double bytes = (double) GROWTH * (usedBytes + (isSplit ? SPLIT_CREDIT_BYTES : 0));
         if (recordBytes(page) > 0) {
             // Only the first record that does not fit shows that the page is full.

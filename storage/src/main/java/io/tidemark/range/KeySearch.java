@@ -92,7 +92,9 @@ final class KeySearch {
 
     /** Returns a limit for the timestamps that a read backwards has still to see; the largest number if it knows none. */
     long upperBoundMs(Offsets unread) {
-        return unread.isBackward() && !unread.isEmpty() && unread.end() <= upperBoundOffset ? upperBoundMs : Long.MAX_VALUE;
+        return unread.isBackward() && !unread.isEmpty() && unread.end() <= upperBoundOffset
+                ? upperBoundMs
+                : Long.MAX_VALUE;
     }
 
     /** Works like {@link LogStretch#scan}. With the index, {@code expectedRecords} counts matches. */

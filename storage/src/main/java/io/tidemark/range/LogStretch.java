@@ -182,7 +182,8 @@ final class LogStretch {
     /** @param range stands for the position of a damage that does not know its offset */
     CorruptBatchException withPosition(CorruptBatchException damage, BatchByteRange range) {
         long offset = damage.firstOffset() < 0 ? range.baseOffset() : damage.firstOffset();
-        String position = "Partition " + snapshot.partition().partition() + " cannot be read at offset " + offset + ". ";
+        String position =
+                "Partition " + snapshot.partition().partition() + " cannot be read at offset " + offset + ". ";
         return new CorruptBatchException(damage.error(), position + damage.getMessage(), damage).at(offset);
     }
 

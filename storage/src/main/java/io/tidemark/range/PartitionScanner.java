@@ -433,7 +433,9 @@ final class PartitionScanner {
             // A long search is always ready. Without a query now and then, matches of other partitions would wait.
             boolean mayQuery = !isReady() || roundsSeen != downloads.rounds();
             roundsSeen = downloads.rounds();
-            upperBound.after(ranges, stretch, unread, mayQuery).ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
+            upperBound
+                    .after(ranges, stretch, unread, mayQuery)
+                    .ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
         }
     }
 

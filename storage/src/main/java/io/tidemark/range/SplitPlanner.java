@@ -151,7 +151,8 @@ final class SplitPlanner {
             Piece rest = unread.get(i).rest();
             if (!rest.cursor().isFinished()) {
                 shares[i] = (int) capacity;
-                capacity -= Math.min(rest.cursor().end() - rest.cursor().next(), 1 + rest.bytes() / limits.splitBytes());
+                capacity -=
+                        Math.min(rest.cursor().end() - rest.cursor().next(), 1 + rest.bytes() / limits.splitBytes());
             }
         }
         return shares;

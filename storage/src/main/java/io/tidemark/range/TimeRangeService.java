@@ -154,8 +154,8 @@ public final class TimeRangeService {
     private ResultOrError<SplitPlan> planHistogram(
             RangeQuery query, Bucketing bucketing, Optional<String> pageToken, SplitPlan.Limits limits) {
         return withTopic(query.selection(), Optional.empty(), snapshots -> {
-            HistogramCounter pages = new HistogramCounter(
-                    snapshots, query, bucketing, limits.deadline(), _ -> {}, environment.clock());
+            HistogramCounter pages =
+                    new HistogramCounter(snapshots, query, bucketing, limits.deadline(), _ -> {}, environment.clock());
             SplitPlanner planner = new SplitPlanner(snapshots, query, limits, environment.clock());
             return progress(snapshots, query, bucketing, pageToken, pages)
                     .map(progress -> planner.ofHistogram(bucketing, progress));

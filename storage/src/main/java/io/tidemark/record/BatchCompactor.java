@@ -61,8 +61,7 @@ public final class BatchCompactor {
         if (batch.lastOffset() < from) {
             return Optional.empty();
         }
-        return compact(
-                batch, (offset, _, _) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);
+        return compact(batch, (offset, _, _) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP, 0);
     }
 
     /**

@@ -134,10 +134,7 @@ final class RecordReader implements AutoCloseable {
         WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         if (batch.recordCount() == 0) {
             return new RecordReader(
-                    batch,
-                    baseOffset,
-                    new LimitedInputStream(InputStream.nullInputStream(), 0, _ -> {}),
-                    memory);
+                    batch, baseOffset, new LimitedInputStream(InputStream.nullInputStream(), 0, _ -> {}), memory);
         }
         try {
             CompressionCodec codec = batch.codec().orElseThrow(() -> new IllegalArgumentException("unknown codec"));

@@ -1,9 +1,9 @@
 package io.tidemark.sweep;
 
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;

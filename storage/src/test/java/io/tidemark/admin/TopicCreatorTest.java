@@ -48,8 +48,7 @@ final class TopicCreatorTest {
 
     @Test
     void createTopicSucceedsIfStoreFailsAfterTheTopicIsWritten() {
-        FaultInjector store =
-                new FaultInjector().fail(_ -> env.stored("orders").isPresent());
+        FaultInjector store = new FaultInjector().fail(_ -> env.stored("orders").isPresent());
 
         Topic created = given(env.topics(store).create(request("orders", 1)));
 

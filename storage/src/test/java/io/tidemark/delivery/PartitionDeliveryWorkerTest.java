@@ -412,7 +412,8 @@ final class PartitionDeliveryWorkerTest {
         assertThat(env.progress(0).lag()).isZero();
         assertThat(env.deadLetters())
                 .hasSize(12)
-                .allMatch(deadLetter -> deadLetter.headers()
+                .allMatch(deadLetter -> deadLetter
+                        .headers()
                         .contains(new RecordHeader("tidemark-error", Optional.of(Bytes.utf8("no price")))));
     }
 

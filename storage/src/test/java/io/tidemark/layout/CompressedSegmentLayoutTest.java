@@ -128,7 +128,8 @@ final class CompressedSegmentLayoutTest {
                                 ItemSize.bytes(TimeIndexEntry.key(PARTITION, 1, entry.timestampMs()), entry.encode()))
                         .isLessThanOrEqualTo(1_024));
         assertThat(entries.stream()
-                        .flatMap(entry -> ((BatchLocations.InSegment) entry.locations().orElseThrow()).spans().stream()))
+                        .flatMap(entry ->
+                                ((BatchLocations.InSegment) entry.locations().orElseThrow()).spans().stream()))
                 .containsExactlyElementsOf(spans);
     }
 

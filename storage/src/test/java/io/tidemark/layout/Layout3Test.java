@@ -137,7 +137,8 @@ final class Layout3Test {
         assertThat(MANY.join(PARTLY_TIMELESS))
                 .contains(new Run(SECOND, true, 300, 20_140, 1_001, -1, 1_700_000_005_456L));
         assertThat(MANY.join(new Run(SECOND, false, 20_300, capacity, 0, 5, 5))).isPresent();
-        assertThat(MANY.join(new Run(SECOND, false, 20_300, capacity + 1, 0, 5, 5))).isEmpty();
+        assertThat(MANY.join(new Run(SECOND, false, 20_300, capacity + 1, 0, 5, 5)))
+                .isEmpty();
         assertThat(MANY.join(new Run(SECOND, false, 20_301, 70, 0, 5, 5))).isEmpty();
         assertThat(MANY.join(new Run(FIRST, false, 20_300, 70, 0, 5, 5))).isEmpty();
         assertThat(PARTLY_TIMELESS.join(MANY)).isEmpty();

@@ -45,13 +45,18 @@ final class Layout5Test {
     void erasureRequestsMatchGoldenFile() {
         StoredItemExample golden = StoredItemExample.read(5, "erasure-orders.txt");
         ErasureRequests item = new ErasureRequests(
-                1, List.of(new ErasureRequests.ErasureRequest(2, 3, -1, 4), new ErasureRequests.ErasureRequest(5, 6, 7, 8)), 9, 10);
+                1,
+                List.of(
+                        new ErasureRequests.ErasureRequest(2, 3, -1, 4),
+                        new ErasureRequests.ErasureRequest(5, 6, 7, 8)),
+                9,
+                10);
 
         assertThat(new StoredItemExample(ErasureRequests.key(PARTITION), item.encode()))
                 .isEqualTo(golden);
         assertThat(ErasureRequests.decode(PARTITION, golden.item())).isEqualTo(item);
-        assertThatThrownBy(
-                        () -> ErasureRequests.decode(PARTITION, golden.with("orders", ItemValue.of(Bytes.utf8("short")))))
+        assertThatThrownBy(() ->
+                        ErasureRequests.decode(PARTITION, golden.with("orders", ItemValue.of(Bytes.utf8("short")))))
                 .isInstanceOf(UnreadableItemException.class);
     }
 

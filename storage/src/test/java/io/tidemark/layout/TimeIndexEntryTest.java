@@ -51,8 +51,9 @@ final class TimeIndexEntryTest {
 
         assertThat(List.of(1_700_000_005_000L, 1_700_000_005_001L))
                 .map(time -> TimeIndexEntry.decodeUpTo(golden.key(), golden.item(), time))
-                .map(entry ->
-                        ((BatchLocations.InSegment) entry.locations().orElseThrow()).last().baseOffset())
+                .map(entry -> ((BatchLocations.InSegment) entry.locations().orElseThrow())
+                        .last()
+                        .baseOffset())
                 .containsExactly(43L, 75L);
     }
 
@@ -99,7 +100,8 @@ final class TimeIndexEntryTest {
 
         TimeIndexEntry entry = TimeIndexEntry.of(page, large, large).orElseThrow();
 
-        assertThat(((BatchLocations.InPage) entry.locations().orElseThrow()).references()).hasSizeGreaterThan(16);
+        assertThat(((BatchLocations.InPage) entry.locations().orElseThrow()).references())
+                .hasSizeGreaterThan(16);
         assertThat(ItemSize.bytes(TimeIndexEntry.key(PARTITION, large, entry.timestampMs()), entry.encode()))
                 .isLessThanOrEqualTo(1_024);
     }

@@ -170,11 +170,15 @@ final class AddBatchLocationsStepTest {
         dropLocations();
 
         log.runDue(StoreInterceptor.NONE);
-        assertThat(log.entries()).filteredOn(entry -> entry.locations().isEmpty()).hasSize(2);
+        assertThat(log.entries())
+                .filteredOn(entry -> entry.locations().isEmpty())
+                .hasSize(2);
 
         log.passes(Duration.ofMinutes(11));
         log.runDue(StoreInterceptor.NONE);
-        assertThat(log.entries()).isNotEmpty().allMatch(entry -> entry.locations().isPresent());
+        assertThat(log.entries())
+                .isNotEmpty()
+                .allMatch(entry -> entry.locations().isPresent());
     }
 
     @Test

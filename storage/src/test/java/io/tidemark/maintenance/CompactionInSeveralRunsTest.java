@@ -106,8 +106,7 @@ final class CompactionInSeveralRunsTest {
         int runs = 0;
         for (; compacted.offsets().cleaned() < end; runs++) {
             assertThat(runs).isLessThan(16);
-            FaultInjector slow =
-                    new FaultInjector().beforeEach((_, _) -> compacted.passes(Duration.ofSeconds(9)));
+            FaultInjector slow = new FaultInjector().beforeEach((_, _) -> compacted.passes(Duration.ofSeconds(9)));
             MaintenanceReport report = compacted.runDue(slow);
             assertThat(report.failed()).isEmpty();
             assertThat(report.skipped()).isEmpty();

@@ -286,7 +286,8 @@ final class EraseKeysStepTest {
         log.append(record);
         long tombstone = log.erase("k");
         store(List.of(
-                new ErasureRequest(2, 5, 0, log.clock().millis()), stored().requests().get(0)));
+                new ErasureRequest(2, 5, 0, log.clock().millis()),
+                stored().requests().get(0)));
         log.passes(Duration.ofSeconds(1));
 
         assertThat(runDue().failed()).singleElement().asString().contains("offsets [2]");

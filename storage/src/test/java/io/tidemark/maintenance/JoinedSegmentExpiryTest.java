@@ -59,8 +59,7 @@ final class JoinedSegmentExpiryTest {
     void batchThatATableStillNeedsStays() {
         join(-1);
 
-        assertThat(logStartAt(log.now(), (lastOffset, _) -> lastOffset >= 2))
-                .isEqualTo(2);
+        assertThat(logStartAt(log.now(), (lastOffset, _) -> lastOffset >= 2)).isEqualTo(2);
     }
 
     @Test

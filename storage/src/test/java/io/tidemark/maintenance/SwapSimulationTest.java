@@ -168,7 +168,8 @@ final class SwapSimulationTest {
 
         private void checkErasures() {
             assertThat(existing()).noneMatch(log::isRequested);
-            assertThat(ErasureRequests.read(log.items(), log.partition).requests()).isEmpty();
+            assertThat(ErasureRequests.read(log.items(), log.partition).requests())
+                    .isEmpty();
             log.setPolicy("compact");
             for (int run = 0; run < 3; run++) {
                 log.passes(Duration.ofHours(25));

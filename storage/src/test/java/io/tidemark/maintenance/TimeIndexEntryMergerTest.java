@@ -47,7 +47,8 @@ final class TimeIndexEntryMergerTest {
                 1,
                 0,
                 blocks);
-        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size(), ParallelLoop.ONE).mergeIntoOne();
+        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size(), ParallelLoop.ONE)
+                .mergeIntoOne();
     }
 
     private List<BatchReferencePage> merged() {

@@ -141,9 +141,7 @@ final class RandomRequestsCheck {
         broker.ifPresent(kafka -> assertThat(kafka.deleteRecords(topic, partition, offset))
                 .as("broker, " + query)
                 .isEqualTo(expected));
-        assertThat(tidemark.deleteRecords(topic, partition, offset))
-                .as(query)
-                .isEqualTo(expected);
+        assertThat(tidemark.deleteRecords(topic, partition, offset)).as(query).isEqualTo(expected);
     }
 
     private void ask(int maxTimestamps) {

@@ -603,10 +603,9 @@ final class IntervalWriterTest {
 
     @Test
     void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
-        var failed =
-                server.writer.produce(new Sender("a", Optional.empty(), true, false, false, _ -> {}), 0, () -> {
-                    throw new IllegalStateException("the topic cannot be read");
-                });
+        var failed = server.writer.produce(new Sender("a", Optional.empty(), true, false, false, _ -> {}), 0, () -> {
+            throw new IllegalStateException("the topic cannot be read");
+        });
 
         server.run(() -> value(server.await(server.send("a", 0, plain("v", 1)))));
 

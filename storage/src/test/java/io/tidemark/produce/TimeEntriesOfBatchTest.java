@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailWriter;
-import io.tidemark.partition.InMemoryTimeIndex;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.record.BatchWriter;

@@ -148,8 +148,7 @@ final class BatchServiceTest {
         appendBatches(1, 5);
         long before = writes();
 
-        BatchDelivery delivery =
-                exchange(Optional.of(new BatchDemand(10, 1_000, true, _ -> ByteBuffer.allocate(0))));
+        BatchDelivery delivery = exchange(Optional.of(new BatchDemand(10, 1_000, true, _ -> ByteBuffer.allocate(0))));
 
         assertThat(delivery.ranges()).isEmpty();
         assertThat(writes()).isEqualTo(before);

@@ -4,8 +4,8 @@ import static io.tidemark.queue.Acknowledgement.Result.APPLIED;
 import static io.tidemark.queue.Acknowledgement.Type.ACCEPT;
 import static io.tidemark.queue.Acknowledgement.Type.REJECT;
 import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
-import static io.tidemark.queue.QueueTestLog.EXPIRY;
 import static io.tidemark.queue.QueueTestLog.DEAD_LETTERS;
+import static io.tidemark.queue.QueueTestLog.EXPIRY;
 import static io.tidemark.queue.QueueTestLog.QUEUE;
 import static io.tidemark.queue.QueueTestLog.all;
 import static io.tidemark.queue.QueueTestLog.offsets;
@@ -165,7 +165,9 @@ final class DeadLetterWriterTest {
         assertThat(log.acknowledge(say(REJECT, log.receive(1)))).containsExactly(APPLIED);
         assertThat(log.status().partitions()).containsExactly(new QueueStatus.Partition(0, 0, 1, 0, 1, 0, 0));
 
-        value(log.process.topics().alterConfigs(DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", "9000"))));
+        value(log.process
+                .topics()
+                .alterConfigs(DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", "9000"))));
         log.env.passes(EXPIRY);
         assertThat(log.receive(1).records()).isEmpty();
         assertThat(deadLetters(log)).hasSize(1);
@@ -216,7 +218,8 @@ final class DeadLetterWriterTest {
         log.receive(1, because("second failure", say(RELEASE, log.receive(1))));
 
         assertThat(deadLetters(log))
-                .map(deadLetter -> deadLetter.headers().get(5).value().orElseThrow().utf8())
+                .map(deadLetter ->
+                        deadLetter.headers().get(5).value().orElseThrow().utf8())
                 .containsExactly("no item", "Offset rejected by client.", tooLong, "second failure");
     }
 

@@ -368,8 +368,7 @@ final class QueueServiceTest {
         log.receive(1);
         Clock wrong = Clock.offset(log.env.clock(), Duration.ofSeconds(skewSeconds));
         QueueService other = log.env
-                .process(
-                        StoreInterceptor.NONE, new RuntimeEnvironment(wrong, new Random(1), _ -> {}, Runnable::run))
+                .process(StoreInterceptor.NONE, new RuntimeEnvironment(wrong, new Random(1), _ -> {}, Runnable::run))
                 .queues();
 
         log.env.passes(Duration.ofSeconds(30));

@@ -149,10 +149,7 @@ final class KeyedLog extends TestEnvironment {
                     query,
                     token,
                     new PageLimits(
-                            Math.min(pageRecords, limit - records.size()),
-                            4 << 20,
-                            _ -> 150,
-                            RequestDeadline.NONE)));
+                            Math.min(pageRecords, limit - records.size()), 4 << 20, _ -> 150, RequestDeadline.NONE)));
             records.addAll(page.records());
             token = page.nextToken();
         } while (token.isPresent() && records.size() < limit);

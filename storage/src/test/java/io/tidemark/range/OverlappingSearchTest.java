@@ -288,7 +288,8 @@ final class OverlappingSearchTest {
         Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[valueBytes]));
         return BatchWriter.plain(
                 LongStream.range(first, first + count)
-                        .mapToObj(position -> new NewRecord(TimedLog.timeOf(position), Optional.empty(), value, List.of()))
+                        .mapToObj(position ->
+                                new NewRecord(TimedLog.timeOf(position), Optional.empty(), value, List.of()))
                         .toList(),
                 Optional.empty());
     }

@@ -61,15 +61,13 @@ final class BatchCompactorTest {
     void secondCompactionDoesNotChangeTheDeleteHorizon() {
         StoredBatch batch = batch(CompressionCodec.UNCOMPRESSED, 100, 50);
 
-        StoredBatch stamped = BatchCompactor.compact(
-                        batch, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON)
+        StoredBatch stamped = BatchCompactor.compact(batch, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON)
                 .orElseThrow();
 
         assertThat(stamped.deleteHorizonMs()).contains(HORIZON);
         assertThat(stamped.verified().records()).isEqualTo(batch.records());
         assertThat(stamped.maxTimestampMs()).isEqualTo(100);
-        assertThat(BatchCompactor.compact(
-                        stamped, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON + 1))
+        assertThat(BatchCompactor.compact(stamped, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, HORIZON + 1))
                 .hasValueSatisfying(kept -> assertThat(kept).isSameAs(stamped));
         assertThat(BatchCompactor.compact(stamped, keeping(BASE + 1), HORIZON + 1)
                         .orElseThrow()

@@ -58,10 +58,7 @@ final class ExpandingBatchTest {
         List<Long> counted = new ArrayList<>();
 
         StoredBatch.at(0, batch)
-                .visit(
-                        1,
-                        (_, _) ->
-                                counted.add(WorkMemory.PROCESS.budget().usedBytes()));
+                .visit(1, (_, _) -> counted.add(WorkMemory.PROCESS.budget().usedBytes()));
 
         assertThat(counted).singleElement().matches(bytes -> bytes >= LARGE_BYTES);
     }

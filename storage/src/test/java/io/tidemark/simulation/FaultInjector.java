@@ -185,8 +185,8 @@ public final class FaultInjector implements StoreInterceptor {
 
     /** Simulates a crash of the process after the store call with this number. All later calls fail. */
     public FaultInjector stopAfter(int number) {
-        return add((_, current) ->
-                current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
+        return add(
+                (_, current) -> current > number ? Optional.of(new Fault(Loss.NO_EFFECT_UNKNOWN)) : Optional.empty());
     }
 
     /**

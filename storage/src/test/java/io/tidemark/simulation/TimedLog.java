@@ -2,8 +2,8 @@ package io.tidemark.simulation;
 
 import io.tidemark.TestProcess;
 import io.tidemark.common.Bytes;
-import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.BatchLocations;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;

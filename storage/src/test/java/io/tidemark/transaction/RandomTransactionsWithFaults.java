@@ -84,10 +84,9 @@ final class RandomTransactionsWithFaults {
 
     /** Returns a stub of the transaction coordinator, which accepts only each producer's current epoch. */
     private TransactionPartitionAdder partitionAdder() {
-        return (_, transaction, _, _) ->
-                transaction.epoch() == epochs[(int) transaction.producerId()]
-                        ? ResultOrError.of(TransactionWritingProcess.numbered(transaction))
-                        : ResultOrError.failure(KafkaError.INVALID_PRODUCER_EPOCH, "an old epoch");
+        return (_, transaction, _, _) -> transaction.epoch() == epochs[(int) transaction.producerId()]
+                ? ResultOrError.of(TransactionWritingProcess.numbered(transaction))
+                : ResultOrError.failure(KafkaError.INVALID_PRODUCER_EPOCH, "an old epoch");
     }
 
     void run() {

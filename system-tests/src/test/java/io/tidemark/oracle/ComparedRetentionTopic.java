@@ -100,8 +100,7 @@ final class ComparedRetentionTopic {
         MaintenanceRunner maintenance = new MaintenanceRunner(
                 both.stores().objects(),
                 both.stores().items(),
-                new RuntimeEnvironment(
-                        Clock.offset(Clock.systemUTC(), late), new Random(1), _ -> {}, Runnable::run),
+                new RuntimeEnvironment(Clock.offset(Clock.systemUTC(), late), new Random(1), _ -> {}, Runnable::run),
                 MaintenanceSettings.USUAL);
         MaintenanceReport report =
                 maintenance.run(new MaintenanceRequest(Duration.ofMinutes(5), steps, Set.of(new TopicName(topic))));

@@ -57,11 +57,13 @@ record LeftoverFinder(ClusterView api, Map<String, ObjectNode> declaredGroups) {
 
     private static List<String> line(Entry entry, List<Supplier<Stream<String>>> searches) {
         String found = searches.stream()
-                .flatMap(search -> ClusterView.unlessDenied(
-                        search, _ -> Stream.of("anything that you are not allowed to see")))
+                .flatMap(search ->
+                        ClusterView.unlessDenied(search, _ -> Stream.of("anything that you are not allowed to see")))
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return found.isEmpty() ? List.of() : List.of(entry.displayName() + ": not declared, and left unchanged: " + found);
+        return found.isEmpty()
+                ? List.of()
+                : List.of(entry.displayName() + ": not declared, and left unchanged: " + found);
     }
 
     private Stream<String> configs(Entry topic) {

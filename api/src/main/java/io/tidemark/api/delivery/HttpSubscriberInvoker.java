@@ -214,7 +214,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                 .orElseGet(() -> LambdaKafkaEventCodec.response(body, records));
     }
 
-    private Response refusal(String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
+    private Response refusal(
+            String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
         int status = response.getCode();
         Duration pause = RetryAfter.of(status, name -> header(response, name), clock.instant());
         String head = "HTTP status " + status;

@@ -215,7 +215,8 @@ public final class LambdaKafkaEventCodec {
                 .filter(i -> !left.includes(i))
                 .boxed()
                 .collect(Collectors.toSet());
-        return Optional.of(new Response.Unavailable(error, false, pause, false, handled, tried(function, body, records)));
+        return Optional.of(
+                new Response.Unavailable(error, false, pause, false, handled, tried(function, body, records)));
     }
 
     private static Optional<Response.Failed> tried(String function, byte[] body, List<DeliveredRecord> records) {

@@ -167,7 +167,9 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 state,
                 state == SubscriptionState.WAITING ? Optional.of(reason(status)) : Optional.empty(),
                 status.deadLetters().map(deadLetters -> deadLetters.pending()),
-                status.deadLetters().flatMap(deadLetters -> deadLetters.redrive()).map(this::redrive),
+                status.deadLetters()
+                        .flatMap(deadLetters -> deadLetters.redrive())
+                        .map(this::redrive),
                 status.partitions().stream()
                         .map(progress -> progress(progress, status.isDone()))
                         .toList(),

@@ -3,9 +3,9 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.delivery.SeekEffect;
-import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.Move;
 import io.tidemark.wire.ProblemData;
+import io.tidemark.wire.RiskyChange;
 import java.util.List;
 import java.util.Locale;
 
@@ -54,7 +54,8 @@ public final class SeekReport {
         if (skippedWithoutConfirmation > 0) {
             String reason = skippedWithoutConfirmation == 1
                     ? "This seek skips 1 unprocessed record."
-                    : String.format(Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConfirmation);
+                    : String.format(
+                            Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConfirmation);
             throw Confirmations.refusal(List.of(new ProblemData.Need(RiskyChange.SKIP_RECORDS, reason)));
         }
         return effects.stream()

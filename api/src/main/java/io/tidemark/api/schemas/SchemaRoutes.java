@@ -85,7 +85,8 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
         int id = withId(request).id();
         return registry.subjects()
                 .entries(request.flag("deleted"))
-                .filter(entry -> entry.version().id() == id && request.permissions().maySee(entry.subject()));
+                .filter(entry ->
+                        entry.version().id() == id && request.permissions().maySee(entry.subject()));
     }
 
     private static JsonNode nameAndNumber(SubjectReader.Entry entry) {

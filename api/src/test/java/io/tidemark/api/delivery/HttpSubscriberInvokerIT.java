@@ -161,7 +161,8 @@ class HttpSubscriberInvokerIT {
 
     @Test
     void answerWithTooManyTokensIsAFailure() {
-        assertThat(response(200, "{\"batchItemFailures\":[],\"a\":[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]}"))
+        assertThat(response(
+                        200, "{\"batchItemFailures\":[],\"a\":[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]}"))
                 .isInstanceOf(Response.Failed.class);
     }
 
@@ -291,7 +292,8 @@ class HttpSubscriberInvokerIT {
     @ParameterizedTest
     @CsvSource({"404, true", "401, false", "429, false", "503, false"})
     void onlyStatus404MayBeMeantForOneRecord(int status, boolean expected) {
-        assertThat(((Response.Unavailable) response(status, "")).mayTakeOthers()).isEqualTo(expected);
+        assertThat(((Response.Unavailable) response(status, "")).mayTakeOthers())
+                .isEqualTo(expected);
     }
 
     /** In the result, @ names the second of three records, and # is the same as a string. */

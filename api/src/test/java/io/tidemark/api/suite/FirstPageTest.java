@@ -136,8 +136,10 @@ abstract class FirstPageTest {
                 Map.of("content-type", "application/json", "accept", "application/octet-stream"),
                 "{\"partition\":[1,2]}");
 
-        String progress =
-                BinaryRangePages.decode(response.body()).orElseThrow().progress().utf8();
+        String progress = BinaryRangePages.decode(response.body())
+                .orElseThrow()
+                .progress()
+                .utf8();
         assertThat(ends(StrictJsonMapper.read(progress))).containsExactly("1:1", "2:0");
     }
 

@@ -101,7 +101,9 @@ abstract class SchemaRecordsTest {
 
         ApiResponse response = api.postAsTyped(RECORDS, "application/json", "{\"value\":{\"data\":7}}");
 
-        assertThat(response.json().at("/value/type").asText()).as(response.text()).isEqualTo("AVRO");
+        assertThat(response.json().at("/value/type").asText())
+                .as(response.text())
+                .isEqualTo("AVRO");
         assertThat(api.get(FETCH).json().at("/data/0/decoded_value/data").intValue())
                 .isEqualTo(7);
     }
@@ -148,7 +150,8 @@ abstract class SchemaRecordsTest {
         register("orders-value", "'long'");
         register("other", "'double'");
 
-        ApiResponse response = api.postAsTyped(RECORDS, "application/json", quoted("{'value':{" + fields + ",'data':1}}"));
+        ApiResponse response =
+                api.postAsTyped(RECORDS, "application/json", quoted("{'value':{" + fields + ",'data':1}}"));
 
         assertThat(response.json().at("/value/schema_id").intValue()).isEqualTo(id);
         assertThat(api.get(FETCH).json().at("/data/0/decoded_value/schema_id").intValue())

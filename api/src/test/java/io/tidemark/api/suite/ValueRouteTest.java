@@ -49,7 +49,8 @@ abstract class ValueRouteTest {
     void bodyOfAnyTypeIsStoredByteForByte(String type) {
         byte[] body = randomBytes(1_000);
 
-        ApiResponse response = api.sendBinary("POST", VALUES, Map.of("content-type", type, "accept", "text/html"), body);
+        ApiResponse response =
+                api.sendBinary("POST", VALUES, Map.of("content-type", type, "accept", "text/html"), body);
 
         assertThat(valueOf(response)).isEqualTo(body);
     }

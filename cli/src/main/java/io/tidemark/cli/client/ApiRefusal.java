@@ -21,7 +21,8 @@ public final class ApiRefusal extends CommandFailure {
     private final transient ProblemData body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(Response response, ProblemData body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
+    ApiRefusal(
+            Response response, ProblemData body, String message, boolean mayHaveApplied, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
         this.mayHaveApplied = mayHaveApplied;

@@ -106,8 +106,8 @@ public record InputSummary(
                 lineWithoutPartition = OptionalLong.of(input.line());
             }
             if (input.exportedOffset().isPresent()) {
-                LongSummaryStatistics range = offsets.computeIfAbsent(
-                        input.exportedPartition().orElse(-1), _ -> new LongSummaryStatistics());
+                LongSummaryStatistics range =
+                        offsets.computeIfAbsent(input.exportedPartition().orElse(-1), _ -> new LongSummaryStatistics());
                 long offset = input.exportedOffset().getAsLong();
                 if (offset <= range.getMax() && stepsBack.size() < MAX_STEPS_BACK) {
                     stepsBack.add(input.exportedIdentity());

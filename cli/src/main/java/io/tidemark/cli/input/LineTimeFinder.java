@@ -136,8 +136,9 @@ final class LineTimeFinder {
                 .or(() -> number(Position.START, line, afterBracket(line, 0)))
                 .or(() -> afterTags(line))
                 .or(() -> inLogfmt(line))
-                .or(() ->
-                        opening.reset(line).lookingAt() ? at(Position.AFTER_WORD, line, opening.end()) : Optional.empty());
+                .or(() -> opening.reset(line).lookingAt()
+                        ? at(Position.AFTER_WORD, line, opening.end())
+                        : Optional.empty());
     }
 
     private Optional<Found> byRegex(Matcher match, String line) {

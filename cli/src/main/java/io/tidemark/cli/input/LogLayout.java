@@ -44,7 +44,9 @@ final class LogLayout {
         }
 
         boolean isAfterOneWord() {
-            return position == Position.AFTER_TAGS || position == Position.AFTER_WORD || position == Position.AFTER_LABEL;
+            return position == Position.AFTER_TAGS
+                    || position == Position.AFTER_WORD
+                    || position == Position.AFTER_LABEL;
         }
 
         boolean hasFormOf(Style other) {
@@ -82,9 +84,11 @@ final class LogLayout {
         this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);
         List<String> all = hashMarksHeader ? rows : timed;
         List<String> settled = all.stream()
-                .filter(line -> canBeginRecord(timeFinder.find(line).orElseThrow().time(), options))
+                .filter(line ->
+                        canBeginRecord(timeFinder.find(line).orElseThrow().time(), options))
                 .toList();
-        this.timedLines = settled.stream().anyMatch(line -> style(line).position() != Position.AFTER_LABEL) ? settled : all;
+        this.timedLines =
+                settled.stream().anyMatch(line -> style(line).position() != Position.AFTER_LABEL) ? settled : all;
     }
 
     /** A later file of a followed log can begin with a quoted line whose time the options cannot read. */
@@ -221,7 +225,8 @@ final class LogLayout {
         return count
                 * (style.isUsualPosition() ? 2 : 1)
                 * (style.hasTimeOfDay() ? 2 : 1)
-                * ((style.position() == Position.AFTER_LABEL || style.position() == Position.OTHER_JSON_FIELD) && !isFirst
+                * ((style.position() == Position.AFTER_LABEL || style.position() == Position.OTHER_JSON_FIELD)
+                                && !isFirst
                         ? 0.1
                         : 1);
     }

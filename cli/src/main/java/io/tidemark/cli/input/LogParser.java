@@ -283,8 +283,8 @@ final class LogParser implements RecordParser {
         hasOwnTime = !options.asksForNow();
         unclearTimes = 0;
         isInBadRow = false;
-        key = fields.key(
-                name -> layout.timeFinder().fields(line).map(all -> all.get(name)).or(() -> LogfmtPair.value(line, name)));
+        key = fields.key(name ->
+                layout.timeFinder().fields(line).map(all -> all.get(name)).or(() -> LogfmtPair.value(line, name)));
     }
 
     private void join(long number, String line, Consumer<InputRecord> records) {

@@ -124,7 +124,8 @@ final class RecordStarts {
                             + " If such a line starts a record, pass --other-times split.");
         }
         if (verdict == Verdict.DOUBT) {
-            throw doubt(new Line(number, line, other.hasZone() && !other.position().isInObject()));
+            throw doubt(
+                    new Line(number, line, other.hasZone() && !other.position().isInObject()));
         }
         if (verdict == Verdict.CONTINUES_RECORD) {
             if (joinedOthers == 0) {
@@ -237,7 +238,8 @@ final class RecordStarts {
         // A line whose time has only whole seconds can show an object that was made later in that second.
         long afterMs = previousMs + (previousMs % 1_000 == 0 ? 1_000 : 1);
         long fromMs = records > 0 && object.isEmpty() ? afterMs : previousMs - UNRELATED_MS;
-        long timeMs = timeFinder.timesInObject(line.text())
+        long timeMs = timeFinder
+                .timesInObject(line.text())
                 .flatMap(found -> times.estimate(found.time(), previousMs).stream())
                 .filter(estimate -> estimate >= fromMs)
                 .reduce(Long.MAX_VALUE, Math::min);

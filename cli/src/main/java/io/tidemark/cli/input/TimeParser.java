@@ -157,8 +157,8 @@ final class TimeParser {
         List<String> notes = new ArrayList<>();
         firstTime.ifPresent(time -> notes.add("timestamps look like " + InputException.quote(time)));
         unit.ifPresent(name -> notes.add("timestamp unit: " + name + " since 1970"));
-        orderMatters.ifPresent(_ ->
-                notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
+        orderMatters.ifPresent(
+                _ -> notes.add(reading.isDayFirst() ? "date order: day before month" : "date order: month before day"));
         firstDateFromAbove.ifPresent(
                 date -> notes.add("date of the first line: " + date + ", based on earlier loads of this log"));
         if (usedZone) {

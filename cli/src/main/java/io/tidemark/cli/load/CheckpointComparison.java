@@ -69,7 +69,10 @@ final class CheckpointComparison {
     static long loadedLines(CheckedFile file, LoadHistory history) {
         return history.isFinished(file.hashes().all())
                 ? lastLineOf(file.hashes().last())
-                : of(file, history).loadedEnd.map(CheckpointComparison::lastLineOf).orElse(0L);
+                : of(file, history)
+                        .loadedEnd
+                        .map(CheckpointComparison::lastLineOf)
+                        .orElse(0L);
     }
 
     private static long lastLineOf(InputRecord record) {
@@ -166,7 +169,9 @@ final class CheckpointComparison {
         boolean isAtSamePosition = hashes.count() == other.records();
         return ((isAtSamePosition || timestampMs != firstTimestampMs)
                         && other.last().isValueOf(record))
-                || (isAtSamePosition && hashes.count() > 2 && hashes.beforeLast().equals(other.hashBeforeLast()));
+                || (isAtSamePosition
+                        && hashes.count() > 2
+                        && hashes.beforeLast().equals(other.hashBeforeLast()));
     }
 
     /** An export with one more column has other values, but the same times at the same positions. */

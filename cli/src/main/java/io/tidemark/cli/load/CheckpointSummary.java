@@ -61,8 +61,8 @@ record CheckpointSummary(List<Long> pieces, String pageToken) {
             if (head.isPresent()) {
                 List<Long> pieces = new ArrayList<>();
                 head.get().path("pieces").forEach(offset -> pieces.add(offset.asLong()));
-                return Optional.of(
-                        new CheckpointSummary(pieces, head.get().path("page_token").asText()));
+                return Optional.of(new CheckpointSummary(
+                        pieces, head.get().path("page_token").asText()));
             }
             toMs = fromMs;
         }
@@ -72,9 +72,10 @@ record CheckpointSummary(List<Long> pieces, String pageToken) {
     /** The API reads only forwards, so the time after a full page of heads is halved. */
     private static Optional<JsonNode> newestHead(ApiClient api, TargetTopic target, long fromMs, long toMs) {
         List<JsonNode> records = new ArrayList<>();
-        String query = ApiCall.topicPath(LoadCheckpoints.TOPIC) + "/records" + LoadCheckpoints.ALL_CHECKPOINTS + "&limit="
-                + HEADS_PER_PAGE + "&from=" + fromMs + "&to=" + toMs + "&contains="
-                + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
+        String query =
+                ApiCall.topicPath(LoadCheckpoints.TOPIC) + "/records" + LoadCheckpoints.ALL_CHECKPOINTS + "&limit="
+                        + HEADS_PER_PAGE + "&from=" + fromMs + "&to=" + toMs + "&contains="
+                        + ApiCall.encode('"' + TOPIC_FIELD + "\":\"" + target.id());
         String token = "";
         boolean hasMore = fromMs < toMs;
         while (hasMore && records.size() < HEADS_PER_PAGE) {
@@ -100,8 +101,8 @@ record CheckpointSummary(List<Long> pieces, String pageToken) {
     }
 
     void read(ApiClient api, Consumer<JsonNode> checkpoints) {
-        pieces.forEach(offset -> api.json(ApiCall.get(
-                        LoadCheckpoints.PARTITION + "/records" + LoadCheckpoints.ALL_CHECKPOINTS + "&limit=1&offset=" + offset))
+        pieces.forEach(offset -> api.json(ApiCall.get(LoadCheckpoints.PARTITION + "/records"
+                        + LoadCheckpoints.ALL_CHECKPOINTS + "&limit=1&offset=" + offset))
                 .at("/data/0/value/data")
                 .forEach(checkpoints));
     }

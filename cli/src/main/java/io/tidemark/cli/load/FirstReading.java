@@ -111,8 +111,8 @@ record FirstReading(Function<InputOptions, CheckedFile> reader, LoadHistory hist
         Optional<CheckedFile> best =
                 options.isFollowed() ? Optional.empty() : ifLoadedUpTo(1, options.keepingStrayQuotes());
         for (InputFormat format : List.of(InputFormat.TSV, InputFormat.CSV)) {
-            long bestLines =
-                    best.map(file -> CheckpointComparison.loadedLines(file, history)).orElse(0L);
+            long bestLines = best.map(file -> CheckpointComparison.loadedLines(file, history))
+                    .orElse(0L);
             Optional<CheckedFile> further =
                     ifLoadedUpTo(Math.max(firstLineWithQuote, bestLines + 1), options.withFormat(format));
             if (further.isPresent()) {

@@ -197,7 +197,8 @@ public final class LoadCommand implements Callable<Integer> {
         return input.asksForNow() && equalRows.equals(Optional.of(EqualRows.NEW));
     }
 
-    private static long write(Loader loader, CheckedFile file, Optional<CheckpointComparison> plan, FirstPass firstPass) {
+    private static long write(
+            Loader loader, CheckedFile file, Optional<CheckpointComparison> plan, FirstPass firstPass) {
         try {
             return loader.load(file, plan);
         } catch (Loader.UndecidedException e) {

@@ -154,7 +154,10 @@ final class LoadHistory {
         Consumer<String> leaveOut = key -> leftOut.add(OldFiles.mark(key));
         Set<String> kept = new HashSet<>();
         Predicate<JsonNode> isOld = OldFiles.among(
-                outerCheckpoints.values().stream().filter(checkpoint -> checkpoint.has("to")).toList(), this::isLastAtPath);
+                outerCheckpoints.values().stream()
+                        .filter(checkpoint -> checkpoint.has("to"))
+                        .toList(),
+                this::isLastAtPath);
         outerCheckpoints.forEach((hash, checkpoint) -> {
             ObjectNode copy = checkpoint.<ObjectNode>deepCopy().remove(List.of("topic_name", "topic_id"));
             if (!checkpoint.has("to") || !isOld.test(checkpoint)) {
@@ -170,7 +173,8 @@ final class LoadHistory {
                 leaveOut.accept(pathOf(checkpoint));
             }
             // Without these, the file would give other records, and nothing would show that it is an old one.
-            if ((checkpoint.has("undated") || checkpoint.has("schema") || checkpoint.has("key_schema")) && !children.containsKey(hash)) {
+            if ((checkpoint.has("undated") || checkpoint.has("schema") || checkpoint.has("key_schema"))
+                    && !children.containsKey(hash)) {
                 checkpoints.add(copy.retain("undated", "times", "modified", "schema", "key_schema")
                         .put("old", hash));
             }
@@ -191,7 +195,8 @@ final class LoadHistory {
         });
         for (Iterator<String> next = leftOut.iterator(); next.hasNext(); ) {
             ObjectNode checkpoint = JsonNodeFactory.instance.objectNode().put("files", childCount(Optional.empty()));
-            for (ArrayNode some = checkpoint.putArray("marks"); next.hasNext() && some.size() < MARKS_PER_CHECKPOINT; ) {
+            for (ArrayNode some = checkpoint.putArray("marks");
+                    next.hasNext() && some.size() < MARKS_PER_CHECKPOINT; ) {
                 some.add(next.next());
             }
             checkpoints.add(checkpoint);
@@ -206,7 +211,8 @@ final class LoadHistory {
     private boolean isLastAtPath(JsonNode checkpoint) {
         return Optional.ofNullable(lastLoads.get(pathOf(checkpoint)))
                 .flatMap(LastLoad::part)
-                .filter(part -> part.to().hash().equals(checkpoint.at("/to/sha256").asText()))
+                .filter(part ->
+                        part.to().hash().equals(checkpoint.at("/to/sha256").asText()))
                 .isPresent();
     }
 
@@ -252,8 +258,9 @@ final class LoadHistory {
             take(checkpoint);
         }
         if (checkpoint.path("continued").asBoolean()) {
-            String hash =
-                    checkpoint.at("/to/sha256").asText(checkpoint.path("records_sha256").asText());
+            String hash = checkpoint
+                    .at("/to/sha256")
+                    .asText(checkpoint.path("records_sha256").asText());
             cut.add(hash);
             finished.add(hash);
             children.put(hash, 1);
@@ -290,7 +297,8 @@ final class LoadHistory {
     void take(JsonNode checkpoint) {
         String file = checkpoint.path("file").asText(checkpoint.path("seen").asText());
         if (checkpoint.has("modified")) {
-            firstSeen.putIfAbsent(file, Instant.parse(checkpoint.path("modified").asText()));
+            firstSeen.putIfAbsent(
+                    file, Instant.parse(checkpoint.path("modified").asText()));
         }
         if (checkpoint.path("finished").asBoolean()) {
             finished.add(checkpoint.path("records_sha256").asText());
@@ -332,7 +340,8 @@ final class LoadHistory {
         addMarks(checkpoint.path("origin"));
         Optional<TimeSpan> times = Optional.ofNullable(checkpoint.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(checkpoint.path("modified").asText());
-        Optional<Decision> decision = Optional.ofNullable(checkpoint.get("decision")).map(Decision::decode);
+        Optional<Decision> decision =
+                Optional.ofNullable(checkpoint.get("decision")).map(Decision::decode);
         loadedNames.add(file);
         lastLoads.remove(file);
         lastLoads.put(
@@ -511,12 +520,14 @@ final class LoadHistory {
 
     /** Returns whether a file of this log has got further records after its first load. */
     boolean wasContinued(Path log) {
-        return outerCheckpoints.values().stream().filter(checkpoint -> checkpoint.has("from")).anyMatch(checkpoint -> {
-            String name = checkpoint.path("file").asText();
-            return RotatedFiles.logName(name).equals(SourceFile.name(log))
-                    && List.of(name, SourceFile.pathHash(log.resolveSibling(name)))
-                            .contains(pathOf(checkpoint));
-        });
+        return outerCheckpoints.values().stream()
+                .filter(checkpoint -> checkpoint.has("from"))
+                .anyMatch(checkpoint -> {
+                    String name = checkpoint.path("file").asText();
+                    return RotatedFiles.logName(name).equals(SourceFile.name(log))
+                            && List.of(name, SourceFile.pathHash(log.resolveSibling(name)))
+                                    .contains(pathOf(checkpoint));
+                });
     }
 
     boolean isEmpty() {

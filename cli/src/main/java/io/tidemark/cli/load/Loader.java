@@ -460,8 +460,8 @@ final class Loader {
     Optional<Part> begin(
             CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, InputSummary records) {
         Part part = Part.of(from, hashes, file.growth(), nextProducer(file));
-        ObjectNode checkpoint =
-                history.beginCheckpoint(part, file.name(), fileBytes, file.source().modified());
+        ObjectNode checkpoint = history.beginCheckpoint(
+                part, file.name(), fileBytes, file.source().modified());
         checkpoint.put("path_sha256", SourceFile.pathHash(file.source().path()));
         checkpoint.put(LoadHistory.FIRST_LINE, OldFiles.mark(file.content().firstLine()));
         checkpoint.setAll(LoadHistory.originCheckpoint(file));
@@ -471,10 +471,12 @@ final class Loader {
             checkpoint.set("offsets", history.offsets().checkpointFor(part, records));
         }
         if (file.content().options().release012Lines() > 0) {
-            checkpoint.put(LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());
+            checkpoint.put(
+                    LoadHistory.RELEASE_012_LINES, file.content().options().release012Lines());
         }
         UndatedLogs.describe(file).ifPresent(description -> checkpoint.set("undated", description));
-        file.schemas().forEach((encoded, schema) -> checkpoint.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
+        file.schemas()
+                .forEach((encoded, schema) -> checkpoint.set(LoadHistory.SCHEMA_FIELDS.get(encoded), schema.encode()));
         checkpoints.write(checkpoint);
         return history.part(part.to().hash()).filter(part::equals);
     }

@@ -41,8 +41,13 @@ final class OldFiles {
     private static Stream<String> allKeys(JsonNode checkpoint) {
         return Stream.of(
                 "begins "
-                        + checkpoint.at("/milestones/0").asText(checkpoint.at("/to/sha256").asText()),
-                "at " + checkpoint.at("/times/first").asText(checkpoint.at("/to/sha256").asText()));
+                        + checkpoint
+                                .at("/milestones/0")
+                                .asText(checkpoint.at("/to/sha256").asText()),
+                "at "
+                        + checkpoint
+                                .at("/times/first")
+                                .asText(checkpoint.at("/to/sha256").asText()));
     }
 
     /**
@@ -62,7 +67,8 @@ final class OldFiles {
                         checkpoints.stream().skip(Math.max(0, checkpoints.size() - RECENT_CHECKPOINTS)),
                         checkpoints.stream()
                                 .filter(isLastAtPath)
-                                .filter(checkpoint -> names.contains(checkpoint.path("file").asText())))
+                                .filter(checkpoint ->
+                                        names.contains(checkpoint.path("file").asText())))
                 .flatMap(OldFiles::allKeys)
                 .forEach(inUse::add);
         return checkpoint -> keysOf(checkpoint).noneMatch(inUse::contains);

@@ -49,7 +49,8 @@ record Origin(String beginning, String directory) {
             keys.addAll(List.of(origin.beginning, origin.plain()));
         }
         if (!file.position().isEmpty()) {
-            keys.addAll(List.of(exported(file), exported(file) + (salt.equals(file.position()) ? "" : file.position())));
+            keys.addAll(
+                    List.of(exported(file), exported(file) + (salt.equals(file.position()) ? "" : file.position())));
         }
         return keys;
     }

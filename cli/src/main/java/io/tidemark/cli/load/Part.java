@@ -69,7 +69,8 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
             return new Producer(
                     checkpoint.path("producer_id").asLong(),
                     checkpoint.path("producer_epoch").shortValue(),
-                    checkpoint.path("start_offsets")
+                    checkpoint
+                            .path("start_offsets")
                             .valueStream()
                             .map(JsonNode::asLong)
                             .toList(),
@@ -125,7 +126,8 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
     ObjectNode encode() {
         ObjectNode checkpoint = JsonNodeFactory.instance.objectNode();
         // Release 0.3.0 writes a whole file for a checkpoint with records_sha256, so a later part must not have it.
-        from.ifPresentOrElse(prefix -> checkpoint.set("from", prefix.encode()), () -> checkpoint.put("records_sha256", to.hash()));
+        from.ifPresentOrElse(
+                prefix -> checkpoint.set("from", prefix.encode()), () -> checkpoint.put("records_sha256", to.hash()));
         checkpoint.set("to", to.encode());
         ObjectNode hashes = checkpoint.putObject("milestones");
         milestones.forEach((position, hash) -> hashes.put(position.toString(), hash));
@@ -143,7 +145,8 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
 
     static Part decode(JsonNode checkpoint) {
         SortedMap<Integer, String> milestones = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> milestone : checkpoint.path("milestones").properties()) {
+        for (Map.Entry<String, JsonNode> milestone :
+                checkpoint.path("milestones").properties()) {
             milestones.put(
                     Integer.parseInt(milestone.getKey()), milestone.getValue().asText());
         }

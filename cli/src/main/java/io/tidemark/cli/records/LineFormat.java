@@ -77,7 +77,8 @@ final class LineFormat {
         KeyAndValue content = parse(line, position);
         record.remove(List.of("key", "value"));
         content.key().ifPresent(data -> put(record.putObject("key"), data, keySubject, position + " has a key that"));
-        content.value().ifPresent(data -> put(record.putObject("value"), data, subject, position + " has a value that"));
+        content.value()
+                .ifPresent(data -> put(record.putObject("value"), data, subject, position + " has a value that"));
     }
 
     private static void put(ObjectNode part, Bytes data, Optional<String> subject, String what) {

@@ -116,7 +116,8 @@ final class RangePrinter {
                         position.map(ReadPosition::seenBefore).orElse(Map.of()),
                         maxParallel)) {
             SplitProgress bytes = new SplitProgress(progress, err);
-            position.filter(saved -> saved.token().isEmpty() && saved.hasPrinted()).ifPresent(this::checkWithoutToken);
+            position.filter(saved -> saved.token().isEmpty() && saved.hasPrinted())
+                    .ifPresent(this::checkWithoutToken);
             boolean goesOn = true;
             while (goesOn) {
                 Page page = pages.take(limit - count);

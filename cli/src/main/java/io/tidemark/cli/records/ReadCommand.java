@@ -223,7 +223,8 @@ public final class ReadCommand implements Runnable {
             spec.commandLine()
                     .getErr()
                     .println("tidemark: this read has already reached its --to, "
-                            + position.range().get("to") + ", so there is nothing more to print. To start again, delete "
+                            + position.range().get("to")
+                            + ", so there is nothing more to print. To start again, delete "
                             + position.name() + " and use a new output file.");
             return;
         }

@@ -392,8 +392,7 @@ class InputFileTest {
     private static InputFile check(Path file, String... arguments) {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-        return InputFile.check(
-                bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), Spool.none(), _ -> {});
+        return InputFile.check(bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), Spool.none(), _ -> {});
     }
 
     static FileBytes bytes(Path path) {

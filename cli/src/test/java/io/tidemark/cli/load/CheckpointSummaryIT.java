@@ -99,7 +99,8 @@ class CheckpointSummaryIT {
         checkpoints();
 
         assertThat(checkpoints().history().parts()).containsExactlyElementsOf(history.parts());
-        assertThat(CheckpointSummary.newest(rig.api(), topic).orElseThrow().pieces()).hasSizeGreaterThan(3);
+        assertThat(CheckpointSummary.newest(rig.api(), topic).orElseThrow().pieces())
+                .hasSizeGreaterThan(3);
     }
 
     @ParameterizedTest
@@ -213,8 +214,9 @@ class CheckpointSummaryIT {
         for (int i = 1; i <= lines; i++) {
             checkpoints.add(checkpoint(history, history.part(hashes.all()).map(Part::to), hashes, i));
         }
-        checkpoints.add(
-                LoadHistory.finishCheckpoint(hashes.all()).put("topic_id", topic.id()).toString());
+        checkpoints.add(LoadHistory.finishCheckpoint(hashes.all())
+                .put("topic_id", topic.id())
+                .toString());
         rig.addCheckpoints(checkpoints);
     }
 

@@ -716,8 +716,13 @@ class GrowingLogIT {
         assertThat(checkpoints().history().parts())
                 .hasSizeGreaterThan(3)
                 .map(part -> part.producer().id())
-                .containsOnly(
-                        checkpoints().history().parts().iterator().next().producer().id());
+                .containsOnly(checkpoints()
+                        .history()
+                        .parts()
+                        .iterator()
+                        .next()
+                        .producer()
+                        .id());
     }
 
     @Test
@@ -732,8 +737,11 @@ class GrowingLogIT {
                 .path("producer_id")
                 .asLong();
         ObjectNode checkpoint = JsonNodeFactory.instance.objectNode().put("records_sha256", OLD_HASH);
-        ObjectNode begin =
-                checkpoint.deepCopy().put("file", LOG).put("producer_id", producer).put("producer_epoch", 0);
+        ObjectNode begin = checkpoint
+                .deepCopy()
+                .put("file", LOG)
+                .put("producer_id", producer)
+                .put("producer_epoch", 0);
         begin.putArray("start_offsets").add(0);
         checkpoints().write(begin);
         if (stored > 0) {
@@ -752,7 +760,8 @@ class GrowingLogIT {
     }
 
     private LoadCheckpoints checkpoints() {
-        return new LoadCheckpoints(rig.api(), TargetTopic.find(rig.api(), rig.topic()).orElseThrow());
+        return new LoadCheckpoints(
+                rig.api(), TargetTopic.find(rig.api(), rig.topic()).orElseThrow());
     }
 
     private static IntFunction<Fate> at(int moment, Runnable event) {

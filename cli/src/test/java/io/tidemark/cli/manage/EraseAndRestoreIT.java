@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.api.TestDependencies;
 import io.tidemark.cli.CommandResult;
-import io.tidemark.ops.repair.ErasurePlan;
 import io.tidemark.ops.repair.Cutover;
+import io.tidemark.ops.repair.ErasurePlan;
 import io.tidemark.server.http.ServerApiHost;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;

@@ -166,7 +166,8 @@ class CursorFileIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void outputThatEndsInsideALineIsRefusedAndStaysAsItIs(boolean hasRunBefore) throws IOException {
-        String whole = export.runWithCapacityFor(hasRunBefore ? CAPACITY : 0, VALUES).out();
+        String whole =
+                export.runWithCapacityFor(hasRunBefore ? CAPACITY : 0, VALUES).out();
         if (!hasRunBefore) {
             Files.delete(export.cursor());
         }

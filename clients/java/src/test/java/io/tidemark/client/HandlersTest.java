@@ -38,8 +38,8 @@ final class HandlersTest {
             }
         };
 
-        queue.workAsync(_ ->
-                CompletableFuture.runAsync(work, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)));
+        queue.workAsync(
+                _ -> CompletableFuture.runAsync(work, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)));
 
         assertThat(acknowledged()).filteredOn(each -> !each.equals("RENEW")).containsExactly(type);
         assertThat(api.last().findPath("reason").asText()).isEqualTo(reason);
@@ -51,8 +51,7 @@ final class HandlersTest {
         TopicRecord record = TopicRecord.of("");
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> Handlers.awaiting(_ -> never).handle(record))
-                .isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> Handlers.awaiting(_ -> never).handle(record)).isInstanceOf(InterruptedException.class);
         assertThat(never).isCancelled();
     }
 

@@ -198,8 +198,7 @@ class BackgroundHandlersTest {
                 new InvocationLogger(clock, new JsonLogFormatter(), new StoreUsageCounter(), metrics, metricLines::add);
         InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
         return TestDependencies.of(tidemark, "test", clock, runner, Duration.ZERO)
-                .with(new SubscriberInvocationConfig(
-                        _ -> Optional.empty(), 10, (_, _) -> response, _ -> {}, _ -> {}));
+                .with(new SubscriberInvocationConfig(_ -> Optional.empty(), 10, (_, _) -> response, _ -> {}, _ -> {}));
     }
 
     /** Returns the values that CloudWatch would take from the log for this metric. */

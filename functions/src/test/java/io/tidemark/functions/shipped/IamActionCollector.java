@@ -532,10 +532,6 @@ final class IamActionCollector {
         };
         return TestDependencies.of(new TestProcess(stores.objects(), items, environment), "roles", clock)
                 .with(new SubscriberInvocationConfig(
-                        _ -> Optional.empty(),
-                        100,
-                        IamActionCollector::response,
-                        started::add,
-                        startedQueues::add));
+                        _ -> Optional.empty(), 100, IamActionCollector::response, started::add, startedQueues::add));
     }
 }

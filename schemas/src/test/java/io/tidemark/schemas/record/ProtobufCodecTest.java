@@ -111,7 +111,8 @@ final class ProtobufCodecTest {
 
             int position = 1 + random.nextInt(data.length - 1);
             // protobuf-java takes each varint of ten bytes for negative, whatever its last byte is.
-            data[position] ^= (byte) (data[position] == 1 && data[position - 1] < 0 ? 2 : 1 << random.nextInt(Byte.SIZE));
+            data[position] ^=
+                    (byte) (data[position] == 1 && data[position - 1] < 0 ? 2 : 1 << random.nextInt(Byte.SIZE));
             // Each of the two refuses some damage that the other one skips.
             decoded(data)
                     .ifPresent(json ->

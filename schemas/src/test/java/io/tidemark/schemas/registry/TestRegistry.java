@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class TestRegistry {
     final ItemStore items = EmbeddedStore.inMemory().items();
 
-    private final RuntimeEnvironment environment = new RuntimeEnvironment(
-            Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), new Random(1), _ -> {}, Runnable::run);
+    private final RuntimeEnvironment environment =
+            new RuntimeEnvironment(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), new Random(1), _ -> {}, Runnable::run);
 
     SchemaRegistry process() {
         return process(StoreInterceptor.NONE);

@@ -369,8 +369,7 @@ final class RequestChanges {
                         .flatMap(topic -> ofPartitions(
                                 topic.partitions(),
                                 each -> each.errorCode(),
-                                _ -> Change.of("topic", topic.name())
-                                        .with("aborted_producer", marker.producerId()))));
+                                _ -> Change.of("topic", topic.name()).with("aborted_producer", marker.producerId()))));
     }
 
     private static Change topic(@Nullable String name, Uuid id) {

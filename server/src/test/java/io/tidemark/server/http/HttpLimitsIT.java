@@ -59,17 +59,11 @@ class HttpLimitsIT {
         server = host;
         ApiReply done = ApiReply.binary(Bytes.utf8("done"));
         server.dispatcher()
-                .add(Map.of(
-                        "getConsumer",
-                        _ -> done,
-                        "resetConsumerGroupOffsets",
-                        _ -> done,
-                        "getConsumerGroup",
-                        _ -> {
-                            entered.release();
-                            release.join();
-                            return done;
-                        }));
+                .add(Map.of("getConsumer", _ -> done, "resetConsumerGroupOffsets", _ -> done, "getConsumerGroup", _ -> {
+                    entered.release();
+                    release.join();
+                    return done;
+                }));
         server.send("POST", InMemoryApiClient.TOPICS, JSON, "{\"topic_name\":\"t\"}");
         http = new RawHttpClient(server.url());
     }

@@ -164,8 +164,7 @@ final class GroupsOnANewServerIT {
                             .get())
                     .containsOnlyKeys(FIRST, added)
                     .isNotEmpty()
-                    .allSatisfy(
-                            (_, offsets) -> assertThat(offsets.lag()).contains(0L));
+                    .allSatisfy((_, offsets) -> assertThat(offsets.lag()).contains(0L));
         }
     }
 

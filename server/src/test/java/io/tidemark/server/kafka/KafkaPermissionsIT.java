@@ -324,7 +324,8 @@ final class KafkaPermissionsIT {
                 new FetchRequestData().setTopics(List.of(data.fetchTopic(orders).setTopic("__consumer_offsets"))), 12);
 
         try (RawClient client = RawClient.loggedIn(server, user)) {
-            assertThat(KafkaResponses.errors(client.call(byName), 12)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+            assertThat(KafkaResponses.errors(client.call(byName), 12))
+                    .containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
         }
         assertThat(KafkaResponses.errors(admin.call(byName), 12)).isEmpty();
     }
@@ -472,8 +473,7 @@ final class KafkaPermissionsIT {
 
     @Test
     void requestTypeWithoutARuleCannotBeRegistered() {
-        RequestHandlerRegistry registry =
-                new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
+        RequestHandlerRegistry registry = new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
 
         assertThatThrownBy(() -> registry.addBlocking(ApiKeys.UPDATE_FEATURES, AbsentFeaturesApi::acls))
                 .hasMessageContaining("UpdateFeatures has no permission rule");

@@ -154,7 +154,10 @@ final class ProtectedResources {
     private void createQueues() throws IOException {
         succeed(startQueues(0));
         long end = System.nanoTime() + MAX_WAIT.toNanos();
-        while (KafkaResponses.json(succeed(allQueues()), 0).findValues("topicName").size() < 2) {
+        while (KafkaResponses.json(succeed(allQueues()), 0)
+                        .findValues("topicName")
+                        .size()
+                < 2) {
             pause(end, "the queues");
         }
     }

@@ -117,7 +117,10 @@ final class RequestsWithoutPermissionsIT {
         if (LISTS.contains(existing.toString())) {
             assertThat(KafkaResponses.errors(response, version)).as(label).isEmpty();
         } else if (!existing.needs().isEmpty() && !hasNoPlaceForAnError(existing, version)) {
-            assertThat(KafkaResponses.errors(response, version)).as(label).isNotEmpty().isSubsetOf(DENIALS);
+            assertThat(KafkaResponses.errors(response, version))
+                    .as(label)
+                    .isNotEmpty()
+                    .isSubsetOf(DENIALS);
         }
     }
 
@@ -154,8 +157,8 @@ final class RequestsWithoutPermissionsIT {
         for (Case each : new PermissionCases(data).reads()) {
             // The answer about the quorum has the current time.
             if (each.api() != ApiKeys.DESCRIBE_QUORUM) {
-                answers.add(
-                        each + ": " + KafkaResponses.json(admin.call(each.request(each.lastVersion())), each.lastVersion()));
+                answers.add(each + ": "
+                        + KafkaResponses.json(admin.call(each.request(each.lastVersion())), each.lastVersion()));
             }
         }
         return answers;

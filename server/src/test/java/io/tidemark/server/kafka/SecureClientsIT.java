@@ -115,8 +115,7 @@ class SecureClientsIT {
     @Test
     void wrongPasswordFailsAtOnce() {
         Map<String, Object> settings = secure.clientSettings(ADMIN);
-        settings.compute(
-                "sasl.jaas.config", (_, jaas) -> String.valueOf(jaas).replace("secret", "guess"));
+        settings.compute("sasl.jaas.config", (_, jaas) -> String.valueOf(jaas).replace("secret", "guess"));
         try (Admin admin = Admin.create(settings)) {
             assertThatThrownBy(() -> admin.listTopics().names().get())
                     .hasCauseInstanceOf(SaslAuthenticationException.class);

@@ -107,7 +107,9 @@ final class StoreFaultsIT {
         static Response of(AbstractResponse response, int version) {
             return new Response(
                     KafkaResponses.outline(response, version),
-                    KafkaResponses.json(response, version).findValues("partitionIndex").size(),
+                    KafkaResponses.json(response, version)
+                            .findValues("partitionIndex")
+                            .size(),
                     KafkaResponses.errors(response, version));
         }
     }

@@ -54,7 +54,9 @@ final class OverviewRoutesIT {
 
         assertThat(permissions.path("may_create_topics").asBoolean()).isTrue();
         assertThat(permissions.path("cluster_operations")).isEmpty();
-        assertThat(permissions.path("topic_operations")).extracting(JsonNode::asText).containsExactly("CREATE");
+        assertThat(permissions.path("topic_operations"))
+                .extracting(JsonNode::asText)
+                .containsExactly("CREATE");
         assertThat(get(admin, "getRights", "rights").path("cluster_operations"))
                 .extracting(JsonNode::asText)
                 .contains("ALTER", "DESCRIBE", "DELETE");

@@ -46,7 +46,9 @@ public final class ChangedBatches {
                 mutator.oneIn(4) ? mutator.number() : 0);
         int position = mutator.between(0, 2);
         byte[] batch = batch(
-                mutator.pick(List.of(CompressionType.values())), count, position == 1 ? mutator.bytes(records) : records);
+                mutator.pick(List.of(CompressionType.values())),
+                count,
+                position == 1 ? mutator.bytes(records) : records);
         return withChecksum(position == 2 ? mutator.bytes(batch) : batch);
     }
 

@@ -32,11 +32,13 @@ public final class RedriveStore {
     }
 
     /** Returns the redrive that a subscription needs for this topic of dead letters. Stores nothing. */
-    public static Subscription redrive(Subscription owner, TopicName deadLetters, TopicId deadLettersId, long incarnationId) {
+    public static Subscription redrive(
+            Subscription owner, TopicName deadLetters, TopicId deadLettersId, long incarnationId) {
         Settings own = owner.settings();
         Settings settings =
                 new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries(), own.decodes());
-        return new Subscription(deadLetters, deadLettersId, NAME, settings, Optional.of(deadLetters), false, incarnationId);
+        return new Subscription(
+                deadLetters, deadLettersId, NAME, settings, Optional.of(deadLetters), false, incarnationId);
     }
 
     /** Returns the redrive of a subscription, also if the subscription has turned its dead letters off since. */
@@ -68,7 +70,8 @@ public final class RedriveStore {
      */
     void deleteOf(TopicName topic, SubscriptionName owner) {
         liveTopic(DeadLetterNames.forSubscription(topic.value(), owner.value()))
-                .filter(deadLetters -> items.get(Subscription.key(deadLetters, NAME)).isPresent())
+                .filter(deadLetters ->
+                        items.get(Subscription.key(deadLetters, NAME)).isPresent())
                 .ifPresent(this::delete);
     }
 

@@ -91,8 +91,7 @@ final class OutdatedRecordRemover {
         if (horizonHasPassed) {
             return Optional.empty();
         }
-        return BatchCompactor.compact(
-                marker, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, horizonMs);
+        return BatchCompactor.compact(marker, (_, _, _) -> CompactionDecision.KEEP_UNTIL_HORIZON, horizonMs);
     }
 
     /** Returns whether {@link #apply} has found a transaction marker at this offset, and has kept it. */

@@ -46,7 +46,8 @@ record PartitionAudit(
         checkPagesAhead();
         checkCompactionCursor();
         if (partition.offsets().erased() > 0) {
-            findings.decode(where(ErasureRequests.key(partition.id())), () -> ErasureRequests.read(items, partition.id()));
+            findings.decode(
+                    where(ErasureRequests.key(partition.id())), () -> ErasureRequests.read(items, partition.id()));
         }
         new QueueAudit(items, partition, findings).check();
     }

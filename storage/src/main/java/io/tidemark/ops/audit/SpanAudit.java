@@ -1,8 +1,8 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.StoredBatch;

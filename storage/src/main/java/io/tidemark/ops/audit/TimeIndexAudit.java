@@ -1,10 +1,10 @@
 package io.tidemark.ops.audit;
 
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
@@ -128,8 +128,8 @@ final class TimeIndexAudit {
     List<SpanAudit> spansOf(LogSegment segment) {
         return readEntriesIn(segment.beginOffset(), segment.lastOffset()).stream()
                 .filter(entry -> entry.hasLocationsIn(segment))
-                .map(entry ->
-                        new SpanAudit(entry, (BatchLocations.InSegment) entry.locations().orElseThrow(), segment))
+                .map(entry -> new SpanAudit(
+                        entry, (BatchLocations.InSegment) entry.locations().orElseThrow(), segment))
                 .toList();
     }
 

@@ -54,8 +54,8 @@ final class UsedObjects {
      * stays for another. After that, an object from before the pass has them until each partition that shares it is merged.
      */
     synchronized Optional<Instant> erasedBytesUntil() {
-        Instant end =
-                Instant.ofEpochSecond(Math.max(lastErasureRequestMs, lastPassMs) / 1_000).plus(2, ChronoUnit.DAYS);
+        Instant end = Instant.ofEpochSecond(Math.max(lastErasureRequestMs, lastPassMs) / 1_000)
+                .plus(2, ChronoUnit.DAYS);
         return lastErasureRequestMs > 0 || oldestSharedMs <= lastPassMs ? Optional.of(end) : Optional.empty();
     }
 

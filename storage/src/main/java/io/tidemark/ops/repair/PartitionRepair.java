@@ -1,6 +1,7 @@
 package io.tidemark.ops.repair;
 
 import io.tidemark.common.RequestDeadline;
+import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.KeyFile;
@@ -8,7 +9,6 @@ import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
-import io.tidemark.layout.BatchLocationsCursor;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore;
 import io.tidemark.maintenance.MergeCommit;
@@ -104,7 +104,8 @@ final class PartitionRepair {
     private void finishErasure(long tombstone) {
         long nowMs = stores.environment().clock().millis();
         UnaryOperator<ErasureRequests> finish = requests -> requests.changing(
-                requests.where(request -> request.offset() == tombstone), request -> request.cleanBelow(tombstone + 1, nowMs));
+                requests.where(request -> request.offset() == tombstone),
+                request -> request.cleanBelow(tombstone + 1, nowMs));
         require(ErasureRequests.update(stores.items(), partition, stores.environment(), finish)
                 .isPresent());
     }

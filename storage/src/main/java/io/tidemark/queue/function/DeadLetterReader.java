@@ -62,7 +62,9 @@ final class DeadLetterReader {
          */
         QueueFunction passedIn(QueueFunction function, Response response) {
             int settled = settled(response);
-            long next = settled < deadLetters.size() ? deadLetters.get(settled).stored().offset() : after.next();
+            long next = settled < deadLetters.size()
+                    ? deadLetters.get(settled).stored().offset()
+                    : after.next();
             return change(function, now -> now.at(Math.max(now.next(), next)).inBatchesOf(nextBatchSize(response)));
         }
 
@@ -93,7 +95,9 @@ final class DeadLetterReader {
             if (response instanceof Response.Unavailable refusal) {
                 return isRefusedAlone(response) ? 1 : refusal.firstUntried();
             }
-            return response instanceof Response.Failed failed && failed.onlyFailed().isEmpty() && sent.size() > 1
+            return response instanceof Response.Failed failed
+                            && failed.onlyFailed().isEmpty()
+                            && sent.size() > 1
                     ? failed.firstFailed().map(index -> index + 1).orElse(0)
                     : deadLetters.size();
         }
@@ -121,7 +125,11 @@ final class DeadLetterReader {
     }
 
     DeadLetterReader(
-            QueueHandle queue, Redrive redrive, int batchSize, EventCapacity capacity, Predicate<DeliveredRecord> isErased) {
+            QueueHandle queue,
+            Redrive redrive,
+            int batchSize,
+            EventCapacity capacity,
+            Predicate<DeliveredRecord> isErased) {
         this.isErased = isErased;
         this.queue = queue;
         this.redrive = redrive;
@@ -180,7 +188,8 @@ final class DeadLetterReader {
     /** Returns false if the dead letter must wait for the next call. */
     private boolean add(StoredBatch batch, DeadLetter deadLetter) {
         TopicPartition source = new TopicPartition(queue.name().topic(), deadLetter.partition());
-        DeliveredRecord record = new DeliveredRecord(source, deadLetter.offset(), batch.timestampType(), deadLetter.content())
+        DeliveredRecord record = new DeliveredRecord(
+                        source, deadLetter.offset(), batch.timestampType(), deadLetter.content())
                 .withDeliveryCount(deadLetter.deliveries() + 1);
         if (isErased.test(record)) {
             return true;

@@ -161,7 +161,9 @@ final class FunctionRun {
         List<QueueHandle.Work> work = source.withoutStrays(scan, now());
         QueueFunction function = lease.function();
         backlog.see(
-                function.isStopped() ? List.of() : work, function.isRedriveDue(now()) && !calls.hasDeadLetters(), now());
+                function.isStopped() ? List.of() : work,
+                function.isRedriveDue(now()) && !calls.hasDeadLetters(),
+                now());
         needsScan = false;
         hasWorkedSinceScan = false;
     }

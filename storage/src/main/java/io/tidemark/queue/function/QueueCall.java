@@ -38,7 +38,9 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
      * @param capacity returns a record as the function gets it, or empty if it must go back to the queue
      */
     static QueueCall of(
-            TopicName topic, List<ReceivedRecord> received, Function<DeliveredRecord, Optional<DeliveredRecord>> capacity) {
+            TopicName topic,
+            List<ReceivedRecord> received,
+            Function<DeliveredRecord, Optional<DeliveredRecord>> capacity) {
         QueueCall call = new QueueCall(received.get(0).lock(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         TopicPartition source = new TopicPartition(topic, call.lock.partition());
         for (ReceivedRecord each : received) {

@@ -42,7 +42,8 @@ final class RunningCalls implements AutoCloseable {
     /** Runs an action that reads up to one event of records. Returns false if there is no memory for that. */
     boolean withCapacity(Runnable action) {
         if (!memory.tryAdd(
-                EventCapacity.BYTES, started.stream().mapToLong(Started::sizeBytes).sum())) {
+                EventCapacity.BYTES,
+                started.stream().mapToLong(Started::sizeBytes).sum())) {
             return false;
         }
         try {
@@ -70,8 +71,8 @@ final class RunningCalls implements AutoCloseable {
 
     private void add(Call call, CompletableFuture<Response> response, boolean isMade) {
         lastEndMs = Math.max(lastEndMs + 1, environment.clock().millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis());
-        Started one =
-                new Started(call, response, call.sizeBytes(), environment.clock().millis(), lastEndMs, isMade);
+        Started one = new Started(
+                call, response, call.sizeBytes(), environment.clock().millis(), lastEndMs, isMade);
         memory.add(one.sizeBytes());
         started.add(one);
     }
@@ -96,7 +97,10 @@ final class RunningCalls implements AutoCloseable {
 
     /** Returns calls that have their answer. They count until {@link #remove} is called. */
     List<Started> ended(int most) {
-        return started.stream().filter(one -> one.response().isDone()).limit(most).toList();
+        return started.stream()
+                .filter(one -> one.response().isDone())
+                .limit(most)
+                .toList();
     }
 
     void remove(Started one) {

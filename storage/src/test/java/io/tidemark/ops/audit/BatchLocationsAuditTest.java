@@ -2,9 +2,9 @@ package io.tidemark.ops.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.simulation.TimedLog;
@@ -97,7 +97,9 @@ final class BatchLocationsAuditTest {
     @Test
     void locationsInAReplacedObjectAreNoFinding() {
         ObjectId replaced = ObjectId.create(log.now(), new Random(1));
-        put(inSegment, new BatchLocations.InSegment(0, 0, replaced, locations.spans().subList(1, 5)));
+        put(
+                inSegment,
+                new BatchLocations.InSegment(0, 0, replaced, locations.spans().subList(1, 5)));
 
         assertThat(log.audit().findings()).isEmpty();
     }

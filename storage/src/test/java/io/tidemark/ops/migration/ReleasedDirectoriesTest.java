@@ -45,8 +45,7 @@ class ReleasedDirectoriesTest {
                 killed ? ReleasedSample.killed(layout, directory) : ReleasedSample.stopped(layout, directory);
         try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), _ -> {})) {
             Migration migration = new MigratedSample(sample, store.objects(), store.items()).migration();
-            assertThat(migration.run(Migration.Mode.UNPACED, _ -> {}).from())
-                    .isEqualTo(layout);
+            assertThat(migration.run(Migration.Mode.UNPACED, _ -> {}).from()).isEqualTo(layout);
             assertThat(migration.layout()).isEqualTo(StoreLayout.NEWEST);
         }
         assertThat(AllItems.in(sample.data()).values()).isNotEmpty().noneMatch(Layout1Items::hasLayout1);

@@ -40,9 +40,7 @@ final class ReleasedErasuresTest {
         store = EmbeddedStore.open(directory.resolve("erasures"));
         clock = new ManualClock(Long.parseLong(Files.readString(directory.resolve("erasures-time.txt"))));
         log = new TestProcess(
-                store.objects(),
-                store.items(),
-                new RuntimeEnvironment(clock, new Random(10), _ -> {}, Runnable::run));
+                store.objects(), store.items(), new RuntimeEnvironment(clock, new Random(10), _ -> {}, Runnable::run));
     }
 
     @ParameterizedTest
@@ -52,7 +50,9 @@ final class ReleasedErasuresTest {
         "erased, ERASED, bob0 bob1 bob2 tombstone"
     })
     void requestOfTheReleaseEndsWithOnlyTheOtherKeyLeft(String topic, ErasureRequests.State state, String before) {
-        assertThat(requests(topic)).extracting(ErasureRequests.ErasureRequest::state).containsExactly(state);
+        assertThat(requests(topic))
+                .extracting(ErasureRequests.ErasureRequest::state)
+                .containsExactly(state);
         assertThat(values(topic)).containsExactly(before.split(" "));
 
         maintainForDays(3);

@@ -63,9 +63,7 @@ class ReleasedJoinsAndKeysTest {
         store = EmbeddedStore.open(sample.data());
         clock = sample.clock();
         api = new JavaApi(new TestProcess(
-                store.objects(),
-                store.items(),
-                new RuntimeEnvironment(clock, new Random(8), _ -> {}, Runnable::run)));
+                store.objects(), store.items(), new RuntimeEnvironment(clock, new Random(8), _ -> {}, Runnable::run)));
     }
 
     @Test

@@ -5,9 +5,9 @@ import static io.tidemark.topic.SegmentCompression.ZSTD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.common.Bytes;
+import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Frames;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.BatchLocations;
 import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.ops.audit.AuditFinding;
@@ -116,7 +116,8 @@ final class CompressedRepairTest {
     @ValueSource(strings = {"has a span with a wrong frame", "differs from its segment in compression"})
     void auditFindsAnIndexEntryWithWrongFrames(String fault) {
         LogSegment segment = threeBlocks(ZSTD);
-        TimeIndexEntry entry = StoredBatchLocations.entries(log.items(), log.partition).getFirst();
+        TimeIndexEntry entry =
+                StoredBatchLocations.entries(log.items(), log.partition).getFirst();
         List<Span> spans = ((BatchLocations.InSegment) entry.locations().orElseThrow())
                 .spans().stream()
                         .map(span -> fault.contains("wrong frame") ? withShorterFrame(span) : withoutFrame(span))

@@ -180,7 +180,8 @@ final class LogRepairTest {
         assertThat(restored.maintain(StoreInterceptor.NONE).failed()).hasSize(isLeft ? 1 : 0);
         assertThat(restored.offsets()).isEqualTo(isLeft ? List.of(0L, 1L, 2L) : List.of(0L, 2L));
         restored.live(2);
-        assertThat(ErasureRequests.read(restored.env.items(), restored.partition).requests())
+        assertThat(ErasureRequests.read(restored.env.items(), restored.partition)
+                        .requests())
                 .hasSize(isLeft ? 1 : 0);
     }
 
@@ -189,8 +190,7 @@ final class LogRepairTest {
         RestorableLog restored = fridaysTable();
         FaultInjector calls = new FaultInjector();
 
-        assertThat(restored.repairer(fromLive, calls).survey(_ -> {}).plans())
-                .hasSize(1);
+        assertThat(restored.repairer(fromLive, calls).survey(_ -> {}).plans()).hasSize(1);
         assertThat(live.repairer(ALONE, calls).survey(_ -> {}).plans()).isEmpty();
 
         assertThat(calls.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);

@@ -10,8 +10,8 @@ import io.tidemark.Exhaustive;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.common.Sha256;
-import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.ErasureRecord;
+import io.tidemark.layout.ErasureRequests;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -78,8 +78,7 @@ final class RepeatedErasureTest {
     }
 
     private static ErasurePlan plan(RestorableLog restored, RestorableLog replaced) {
-        return restored.cutover(StoreInterceptor.NONE)
-                .planErasures(Optional.of(replaced.table(StoreInterceptor.NONE)));
+        return restored.cutover(StoreInterceptor.NONE).planErasures(Optional.of(replaced.table(StoreInterceptor.NONE)));
     }
 
     private static List<ItemKey> erasureRecordsOf(RestorableLog log) {
@@ -151,7 +150,8 @@ final class RepeatedErasureTest {
 
         assertThat(keysOf(restored)).containsExactly("bob", "bob", "-ann", "-ann");
         restored.live(3);
-        assertThat(ErasureRequests.read(restored.env.items(), restored.partition).requests())
+        assertThat(ErasureRequests.read(restored.env.items(), restored.partition)
+                        .requests())
                 .isEmpty();
     }
 
@@ -237,7 +237,9 @@ final class RepeatedErasureTest {
         TopicPartition deadLetters = new TopicPartition(new TopicName(name), 0);
         live.env.create(name, 1, Map.of("retention.ms", "-1"));
         List<NewRecord> records = List.of(
-                deadLetter("ann", prefix, "orders"), deadLetter("ann", prefix, "other"), deadLetter("bob", prefix, "orders"));
+                deadLetter("ann", prefix, "orders"),
+                deadLetter("ann", prefix, "other"),
+                deadLetter("bob", prefix, "orders"));
         value(TestEnvironment.produce(live.process(), deadLetters, BatchWriter.plain(records, Optional.empty())));
         RestorableLog restored = live.restoreAs("restored");
         value(live.process().topics().delete(deadLetters.topic()));
@@ -263,7 +265,8 @@ final class RepeatedErasureTest {
         long later = restored.head().offsets().high();
         restored.append(10, "ann");
         String prefix = "__dlq.errors.";
-        List<NewRecord> records = List.of(deadLetter("ann", prefix, "orders", later), deadLetter("ann", prefix, "orders", 0));
+        List<NewRecord> records =
+                List.of(deadLetter("ann", prefix, "orders", later), deadLetter("ann", prefix, "orders", 0));
         long first = value(TestEnvironment.produce(
                         restored.process(), deadLetters, BatchWriter.plain(records, Optional.empty())))
                 .baseOffset();
@@ -418,8 +421,8 @@ final class RepeatedErasureTest {
         RestorableLog restored = old.restoreAs("restored");
         erase(old, "ann");
 
-        boolean hasDied =
-                RestoreSimulationTest.isKilledAtWrite(write, stop, kill -> restored.cutOverFrom(Optional.of(old), kill));
+        boolean hasDied = RestoreSimulationTest.isKilledAtWrite(
+                write, stop, kill -> restored.cutOverFrom(Optional.of(old), kill));
         restored.cutOverFrom(Optional.of(old));
 
         assertThat(keysOf(restored)).as("write %d", write).contains("-ann").doesNotContain("ann");

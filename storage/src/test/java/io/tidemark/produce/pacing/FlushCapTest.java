@@ -54,9 +54,7 @@ final class FlushCapTest {
             for (int cap : List.of(0, 1, 2, 7)) {
                 Counts counts = run(client, OptionalInt.of(cap), seed);
 
-                assertThat(counts.flushes)
-                        .as("ceiling %d", cap)
-                        .isLessThanOrEqualTo((cap + 1L) * (INTERVALS + 1));
+                assertThat(counts.flushes).as("ceiling %d", cap).isLessThanOrEqualTo((cap + 1L) * (INTERVALS + 1));
                 assertThat(counts.records).isGreaterThan(INTERVALS / 4);
             }
         });

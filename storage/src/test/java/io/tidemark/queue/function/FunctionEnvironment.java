@@ -174,8 +174,8 @@ final class FunctionEnvironment {
                                 .count());
         handled.addAll(call.values().subList(0, capacity));
         lastHandled.addAll(Collections.nCopies(capacity, call.at()));
-        Set<Integer> done =
-                Set.copyOf(IntStream.range(0, namesTheRest ? capacity : 0).boxed().toList());
+        Set<Integer> done = Set.copyOf(
+                IntStream.range(0, namesTheRest ? capacity : 0).boxed().toList());
         return capacity == call.records().size()
                 ? HANDLED
                 : new Response.Unavailable("slow down", false, Duration.ofSeconds(10), false, done);

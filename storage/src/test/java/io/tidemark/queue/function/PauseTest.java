@@ -57,8 +57,9 @@ final class PauseTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void resumeEndsTheWaitAfterARefusalOrALostAnswer(boolean isLost) {
-        env.answer(_ ->
-                env.calls.size() == 1 ? new Response.Unavailable("no", isLost, Duration.ofMinutes(15), false) : HANDLED);
+        env.answer(_ -> env.calls.size() == 1
+                ? new Response.Unavailable("no", isLost, Duration.ofMinutes(15), false)
+                : HANDLED);
         env.append(0, "a");
         env.setFunction(1, 1);
         env.seconds(5);

@@ -94,7 +94,8 @@ final class QueueCallTest {
         env.configure("share.delivery.count.limit", 2);
         Response both = new Response.Failed(
                 Optional.of(1), "no stock", Set.of(1, 2), Map.of(1, "no stock", 2, "no price"), Set.of(2), false);
-        Response again = new Response.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
+        Response again =
+                new Response.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
         env.answer(_ -> env.calls.size() == 1 ? both : again);
         env.append(0, "a", "b", "c", "d");
         env.setFunction(1, 10);
@@ -125,7 +126,8 @@ final class QueueCallTest {
 
         assertThat(env.deadLetters())
                 .hasSize(500)
-                .allMatch(deadLetter -> deadLetter.value().orElseThrow().utf8().startsWith(header(deadLetter, "message")));
+                .allMatch(deadLetter ->
+                        deadLetter.value().orElseThrow().utf8().startsWith(header(deadLetter, "message")));
     }
 
     @ParameterizedTest

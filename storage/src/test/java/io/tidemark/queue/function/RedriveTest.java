@@ -1,8 +1,8 @@
 package io.tidemark.queue.function;
 
+import static io.tidemark.queue.function.FunctionEnvironment.DEAD_LETTERS;
 import static io.tidemark.queue.function.FunctionEnvironment.FAILED;
 import static io.tidemark.queue.function.FunctionEnvironment.HANDLED;
-import static io.tidemark.queue.function.FunctionEnvironment.DEAD_LETTERS;
 import static io.tidemark.queue.function.FunctionEnvironment.QUEUE;
 import static io.tidemark.queue.function.FunctionEnvironment.THROTTLED;
 import static io.tidemark.queue.function.FunctionEnvironment.header;
@@ -266,7 +266,9 @@ final class RedriveTest {
         assertThat(env.calls)
                 .extracting(call -> call.records().get(0).record().timestampMs())
                 .containsExactly(writtenMs, writtenMs);
-        assertThat(env.deadLetters()).isNotEmpty().allMatch(deadLetter -> deadLetter.timestampMs() >= writtenMs + 180_000);
+        assertThat(env.deadLetters())
+                .isNotEmpty()
+                .allMatch(deadLetter -> deadLetter.timestampMs() >= writtenMs + 180_000);
     }
 
     @Test
@@ -325,7 +327,8 @@ final class RedriveTest {
     @ParameterizedTest
     @CsvSource({"true, 2", "true, 4", "false, 2", "false, 4"})
     void recordThatIsRejectedBeforeAPauseDoesNotComeAgain(boolean isRedrive, int count) {
-        Response.Failed rejected = new Response.Failed(Optional.of(0), "no address", Set.of(0), Map.of(), Set.of(0), false);
+        Response.Failed rejected =
+                new Response.Failed(Optional.of(0), "no address", Set.of(0), Map.of(), Set.of(0), false);
         Response pause =
                 new Response.Unavailable("429", false, Duration.ofSeconds(3), false, Set.of(1), Optional.of(rejected));
         if (isRedrive) {
@@ -380,7 +383,8 @@ final class RedriveTest {
         value(env.log
                 .process()
                 .topics()
-                .alterConfigs(DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", Integer.toString(bytes)))));
+                .alterConfigs(
+                        DEAD_LETTERS, List.of(TopicConfigChange.set("max.message.bytes", Integer.toString(bytes)))));
         // The run has a cache of topics.
         env.seconds(60);
     }

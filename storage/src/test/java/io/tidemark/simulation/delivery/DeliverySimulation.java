@@ -168,7 +168,8 @@ final class DeliverySimulation {
         Map<Integer, Set<Long>> offsets = new HashMap<>();
         for (StoredRecord deadLetter : read(new TopicPartition(DEAD, 0))) {
             Map<String, String> headers = new HashMap<>();
-            deadLetter.headers()
+            deadLetter
+                    .headers()
                     .forEach(header -> headers.put(
                             header.name(), header.value().orElseThrow().utf8()));
             offsets.computeIfAbsent(Integer.valueOf(headers.get("tidemark-partition")), _ -> new HashSet<>())

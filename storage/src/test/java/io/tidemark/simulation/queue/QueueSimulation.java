@@ -228,9 +228,11 @@ public final class QueueSimulation {
     private Set<Position> deadLetters() {
         Set<Position> deadLetters = new HashSet<>();
         for (StoredRecord deadLetter : read(DEAD_LETTERS, 0)) {
-            QueueModel.require(!hides(deadLetter.value().orElseThrow().utf8()), "an aborted record became a dead letter");
+            QueueModel.require(
+                    !hides(deadLetter.value().orElseThrow().utf8()), "an aborted record became a dead letter");
             Map<String, String> headers = new HashMap<>();
-            deadLetter.headers()
+            deadLetter
+                    .headers()
                     .forEach(header -> headers.put(
                             header.name(), header.value().orElseThrow().utf8()));
             deadLetters.add(new Position(

@@ -63,8 +63,7 @@ final class QueueWorker implements Runnable {
     private Optional<Received> receive(List<Acknowledgement> acknowledgements, int limit) {
         long startMs = simulation.nowMs();
         // In a small page, a lease often has offsets that its worker is not sent.
-        PageLimits page =
-                new PageLimits(limit, random.nextInt(4) == 0 ? 300 : 100_000, _ -> 100, RequestDeadline.NONE);
+        PageLimits page = new PageLimits(limit, random.nextInt(4) == 0 ? 300 : 100_000, _ -> 100, RequestDeadline.NONE);
         acknowledgements.forEach(model::sending);
         Optional<Received> answer = process.tryToGet(log -> log.queues()
                 .receive(QueueSimulation.QUEUE, new Acknowledgements(acknowledgements, Optional.empty()), page));

@@ -153,7 +153,8 @@ final class SimulatedQueueFunction implements Runnable {
         }
         if (isMishap()) {
             model.count("throttled function");
-            return new Response.Unavailable("throttled", false, Duration.ZERO, /* mayTakeOthers= */ random.nextBoolean());
+            return new Response.Unavailable(
+                    "throttled", false, Duration.ZERO, /* mayTakeOthers= */ random.nextBoolean());
         }
         List<Position> positions = records.stream()
                 .map(each -> new Position(each.source().partition(), each.sourceOffset()))

@@ -55,10 +55,7 @@ final class DirectoryRestoreTest {
     private static Optional<String> restore(Path data, Path backup) throws IOException {
         List<String> seen = new ArrayList<>();
         DirectoryRestore.run(
-                data,
-                backup,
-                Clock.systemUTC(),
-                (_, old) -> old.ifPresent(store -> seen.add(nameIn(store.items()))));
+                data, backup, Clock.systemUTC(), (_, old) -> old.ifPresent(store -> seen.add(nameIn(store.items()))));
         return seen.stream().findFirst();
     }
 

@@ -240,10 +240,8 @@ class StartScriptIT {
         // Java's default archive lacks this class.
         assertThat(directory.resolve("classes")).content().contains("java.sql.Time source: shared objects file");
 
-        File[] archives = builtScript
-                .resolveSibling("lib")
-                .toFile()
-                .listFiles((_, name) -> name.matches(".*-commands-.*jsa"));
+        File[] archives =
+                builtScript.resolveSibling("lib").toFile().listFiles((_, name) -> name.matches(".*-commands-.*jsa"));
         assertThat(archives).hasSize(1);
         Files.delete(archives[0].toPath());
         Files.writeString(archives[0].toPath(), "damaged".repeat(1_000));

@@ -108,7 +108,9 @@ public final class Retrier {
             // A token can expire on its way, and its function then gives a new one.
             if (!hasRenewed
                     && credentials.canRenew()
-                    && last.response().filter(response -> response.status() == 401).isPresent()) {
+                    && last.response()
+                            .filter(response -> response.status() == 401)
+                            .isPresent()) {
                 hasRenewed = true;
                 continue;
             }

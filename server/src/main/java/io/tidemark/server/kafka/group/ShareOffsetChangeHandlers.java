@@ -219,8 +219,7 @@ final class ShareOffsetChangeHandlers {
     private ApiError deleteQueue(QueueName queue, DeleteShareGroupOffsetsResponseTopic answer) {
         ApiError error = ShareGroups.errorOf(topicAdmin
                 .describe(queue.topic())
-                .then(topic ->
-                        queues.delete(queue).map(_ -> answer.setTopicId(TopicNameResolver.uuid(topic.id())))));
+                .then(topic -> queues.delete(queue).map(_ -> answer.setTopicId(TopicNameResolver.uuid(topic.id())))));
         return error.is(Errors.RESOURCE_NOT_FOUND) ? NO_QUEUE : error;
     }
 }

@@ -130,7 +130,8 @@ public final class TxnOffsetCommitApi {
                 int index = partition.partitionIndex();
                 if (!topic.hasPartition(index)) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                } else if (!hasCapacity || !memory.hasCapacityFor(group, valid.name(), index, partition.committedMetadata())) {
+                } else if (!hasCapacity
+                        || !memory.hasCapacityFor(group, valid.name(), index, partition.committedMetadata())) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
                     size.add(valid.name(), partition.committedMetadata());

@@ -75,7 +75,8 @@ final class SessionLocks {
         }
         List<Acknowledgement> all = new ArrayList<>();
         locks.forEach((first, held) -> named.getOrDefault(first, Map.of())
-                .forEach((type, positions) -> all.add(new Acknowledgement(held.lock(), type, offsets(held, positions)))));
+                .forEach((type, positions) ->
+                        all.add(new Acknowledgement(held.lock(), type, offsets(held, positions)))));
         return Optional.of(all);
     }
 

@@ -92,9 +92,7 @@ public final class ShareApi {
         ShareRequest request = parsed.get();
         CompletableFuture<KafkaReply> reply = new PendingShareFetch(services, request, session, source, form).start();
         // A request that closes its session never waits, so this runs on the worker.
-        return request.closesSession()
-                ? reply.whenComplete((_, _) -> sessions.close(source, request, session))
-                : reply;
+        return request.closesSession() ? reply.whenComplete((_, _) -> sessions.close(source, request, session)) : reply;
     }
 
     /** Ends the sessions that a closed connection has opened, once its requests have ended. Does not block. */

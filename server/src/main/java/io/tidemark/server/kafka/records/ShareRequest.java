@@ -73,8 +73,7 @@ record ShareRequest(
         fetch.topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     List<OffsetBatch> batches = named.computeIfAbsent(
-                            new SessionPartition(topic.topicId(), partition.partitionIndex()),
-                            _ -> new ArrayList<>());
+                            new SessionPartition(topic.topicId(), partition.partitionIndex()), _ -> new ArrayList<>());
                     partition
                             .acknowledgementBatches()
                             .forEach(each -> batches.add(
@@ -125,8 +124,7 @@ record ShareRequest(
                 .topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
                     List<OffsetBatch> batches = named.computeIfAbsent(
-                            new SessionPartition(topic.topicId(), partition.partitionIndex()),
-                            _ -> new ArrayList<>());
+                            new SessionPartition(topic.topicId(), partition.partitionIndex()), _ -> new ArrayList<>());
                     partition
                             .acknowledgementBatches()
                             .forEach(each -> batches.add(

@@ -45,9 +45,7 @@ final class ShareResponse {
     private PartitionData partition(SessionPartition partition) {
         return partitions.computeIfAbsent(
                 partition,
-                _ -> new PartitionData()
-                        .setPartitionIndex(partition.number())
-                        .setRecords(MemoryRecords.EMPTY));
+                _ -> new PartitionData().setPartitionIndex(partition.number()).setRecords(MemoryRecords.EMPTY));
     }
 
     void setLockTime(Duration time) {
@@ -107,9 +105,8 @@ final class ShareResponse {
 
     private Map<Uuid, List<PartitionData>> byTopic() {
         Map<Uuid, List<PartitionData>> topics = new LinkedHashMap<>();
-        partitions.forEach(
-                (partition, answer) -> topics.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
-                        .add(answer));
+        partitions.forEach((partition, answer) -> topics.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
+                .add(answer));
         return topics;
     }
 }

@@ -45,8 +45,7 @@ final class ConnectionRequestQueueTest {
     private final ConnectionRequestQueue connection = new ConnectionRequestQueue(served(), () -> {}, 0);
 
     private RequestHandlerRegistry served() {
-        RequestHandlerRegistry served =
-                new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
+        RequestHandlerRegistry served = new RequestHandlerRegistry(Runnable::run, () -> false, _ -> Permissions.ALL);
         served.add(ApiKeys.PRODUCE, (ProduceRequest _, ClientRequestContext context) -> {
             context.throttle().set(throttleMs, true);
             return start();
