@@ -10,7 +10,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.Month;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -19,13 +21,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the older files of a log. Names such as app.log.1, app.log-20240309.gz or app-2024-03-09.log in its directory are
  * unmistakable. A name such as app-2.log can also be that of another program's log, so it counts only after the
- * {@link PreviousFile} of this log has been found under a path that differs from it only in its numbers.
+ * {@link PreviousFile} of this log has been found under a path that differs from it only in numbers, dates and ids.
  */
 final class RotatedFiles {
     private static final String NUMBER = "[._-]\\d[\\d._T-]*";
@@ -40,6 +43,16 @@ final class RotatedFiles {
             Pattern.compile(DATE + "(?=\\.[a-z])|(\\.\\d+|" + DATE + "|\\.old)?" + PACKED + "$");
 
     private static final Pattern AGE = Pattern.compile("\\.(?:(\\d{1,3})|old)" + PACKED + "$");
+
+    /** A UUID, a hexadecimal id or a number. */
+    private static final Pattern ID = Pattern.compile(
+            "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|(?<!\\p{Alnum})\\p{XDigit}{8,}(?!\\p{Alnum})|\\d+");
+
+    private static final Pattern MONTH_OR_WEEKDAY = Pattern.compile(
+            Stream.<Enum<?>>concat(Stream.of(Month.values()), Stream.of(DayOfWeek.values()))
+                    .map(word -> word.name() + "|" + word.name().substring(0, 3))
+                    .collect(Collectors.joining("|", "(?<!\\p{L})(", ")(?!\\p{L})")),
+            Pattern.CASE_INSENSITIVE);
 
     /** Sorts the files of each log by their names: app.log.2, app.log.1, app.log. */
     static final Comparator<Path> OLDEST_FIRST = Comparator.comparing(
@@ -183,12 +196,14 @@ final class RotatedFiles {
         return isUnmistakable || checkpoints.history().hasMark(keyOf(file));
     }
 
-    /** Returns a key that is equal for the paths that differ only in numbers and compression. */
+    /** Returns a key that is equal for the paths that differ only in numbers, dates, ids and compression. */
     private String keyOf(Path file) {
         String pattern = directory.relativize(file).toString().replaceFirst(PACKED + "$", "");
         if (!isAnonymous(file)) {
             // The numbers in the log's own name must stay, because they tell web1.log from web2.log.
-            pattern = pattern.replaceFirst(Pattern.quote(stem), "*").replaceAll("\\d+", "#");
+            pattern = pattern.replaceFirst(Pattern.quote(stem), "*");
+            pattern = ID.matcher(pattern).replaceAll("#");
+            pattern = MONTH_OR_WEEKDAY.matcher(pattern).replaceAll("@");
         }
         return "rotation of " + SourceFile.pathHash(log) + " is " + pattern;
     }

@@ -44,7 +44,12 @@ final class RotatedFilesIT {
         "app-9.log.gz, app-10.log",
         "archived/app-2027-01-09.7.log.gz, archived/app-2027-01-10.0.log.gz",
         "2026-12/app-12-31-2026-1.log.gz, 2027-01/app-01-01-2027-1.log.gz",
-        "old/2026/12/31.txt, old/2027/01/01.txt"
+        "old/2026/12/31.txt, old/2027/01/01.txt",
+        "app-31-Dec-2026.log, app-01-Jan-2027.log",
+        "2026/December/app.log.gz, 2027/January/app.log.gz",
+        "app.log.Sat, app.log.Sun",
+        "app-7c9e6679-7425-40de-944b-e07fc1f90ae7.log, app-f47ac10b-58cc-4372-a567-0e02b2c3d479.log",
+        "app-20270109-3fa85f64.log, app-20270110-17452210.log"
     })
     void restartLoadsTheRestOfTheFileThatWasReadAndTheFilesRotatedAfterIt(String first, String second) {
         write(LOG, 1, 2);
