@@ -35,11 +35,11 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark adopt-bucket}, which transfers a bucket to a DynamoDB table, such as a restored one. */
 @Command(
         name = "adopt-bucket",
-        description = "cut over to a restored DynamoDB table, and retire the old one",
+        description = "transfer the S3 bucket to a restored DynamoDB table, and retire the old table",
         footer = {
-            "This transfers the bucket to the restored table."
-                    + " The old table then rejects all requests, and new records get offsets that it never"
-                    + " used. Maintenance deletes the objects that only the old table refers to after 24"
+            "This is the cutover that completes a restore. The old table then rejects all"
+                    + " requests, and new records get offsets that the old table never used. Maintenance"
+                    + " deletes the objects that only the old table refers to after 24"
                     + " hours at the earliest. If the command is interrupted, run it again."
                     + " To roll back, run it for the old table. See docs/backup-and-restore.md.",
             "",

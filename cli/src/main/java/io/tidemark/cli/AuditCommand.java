@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark audit}: checks the stored data and prints what is wrong. */
 @Command(
         name = "audit",
-        description = "check the stored data for errors, without changing it",
+        description = "check the integrity of the stored data, without changing it",
         footer = "Exit status: 0 if no errors were found, 1 if errors were found, 2 if the check failed.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class AuditCommand implements Callable<Integer> {
@@ -57,8 +57,9 @@ final class AuditCommand implements Callable<Integer> {
             names = "--garbage-days",
             paramLabel = "N",
             converter = Days.class,
-            description = "report orphan objects older than N days, or than a duration such as 36h, if"
-                    + " no sweep has started within that time (default 2)")
+            description = "report unreferenced objects that are older than N days, if maintenance has not"
+                    + " started a sweep to delete them within that time. Also accepts a duration such as"
+                    + " 36h (default 2)")
     Optional<Duration> garbageAge = Optional.empty();
 
     /**

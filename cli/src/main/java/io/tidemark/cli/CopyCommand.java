@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark copy}: copies a whole log between directories and deployments. */
 @Command(
         name = "copy",
-        description = "copy a whole log to an empty one; can be interrupted and resumed",
+        description = "copy a deployment or a data directory to an empty one; can be interrupted and" + " resumed",
         footer = {
             "The source must not change during the copy. See docs/copy.md, which also shows how to"
                     + " copy a single topic.",
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
             "  tidemark copy --data .tidemark --to-table orders-log --to-bucket orders-log-1234",
             "  tidemark copy --table orders-log-restored --bucket orders-log-1234 --to-data backup/",
             "",
-            "Exit status: 0 if the log was copied and the audit of the copy found no errors, otherwise 1."
+            "Exit status: 0 if everything was copied and the audit of the copy found no errors, otherwise 1."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class CopyCommand implements Callable<Integer> {

@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "local",
         aliases = "server",
-        description = "run a server with the web UI, the HTTP API and the Kafka API",
+        description = "run a server with the web UI, the HTTP API and the Kafka API (both names do the" + " same)",
         footer = "When the server is ready, it prints one line with both addresses. Stop it with SIGTERM or Ctrl-C.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LocalCommand implements Callable<Integer> {
@@ -92,10 +92,10 @@ final class LocalCommand implements Callable<Integer> {
             names = "--advertise",
             paramLabel = "HOST:PORT",
             converter = Address.class,
-            description = "address at which Kafka clients, other servers and this server itself reach the Kafka"
-                    + " API (default: the --host address, or 127.0.0.1 for 0.0.0.0)."
-                    + " With --table, servers that have this option share their consumer groups, and servers"
-                    + " without it have no consumer groups")
+            description = "address at which Kafka clients, other servers and this server itself reach the"
+                    + " Kafka API, like Kafka's advertised.listeners (default: the --host address, or"
+                    + " 127.0.0.1 for 0.0.0.0). With --table, you must set this option to use consumer"
+                    + " groups. All servers that set it coordinate the groups together")
     Optional<InetSocketAddress> advertised = Optional.empty();
 
     @Option(
@@ -123,16 +123,17 @@ final class LocalCommand implements Callable<Integer> {
             paramLabel = "TIME",
             converter = CommitInterval.class,
             description = "how long to collect records from Kafka producers before writing them, such as"
-                    + " 250ms or 1s. A longer interval costs less but adds latency; 0 writes"
+                    + " 250ms or 1s; like linger.ms, but on the server. A longer interval costs less but adds"
+                    + " latency; 0 writes"
                     + " immediately (default 250ms with --table, otherwise 0)")
     Optional<Duration> commitInterval = Optional.empty();
 
     @Option(
             names = "--max-early-flushes",
             paramLabel = "N",
-            description = "maximum number of additional writes that Kafka clients can trigger per commit"
-                    + " interval. 0 costs the least, but slows down clients that wait for each"
-                    + " response (default: no limit)")
+            description = "how many times per commit interval the server may write early, for Kafka clients"
+                    + " that wait for each response before they send more. 0 costs the least, but slows"
+                    + " down those clients (default: no limit)")
     Optional<Integer> maxEarlyFlushes = Optional.empty();
 
     @Option(
@@ -147,17 +148,18 @@ final class LocalCommand implements Callable<Integer> {
 
     @Option(
             names = "--queue-lag-metric",
-            description = "measure the lag of all queues every minute for /metrics, even with --table."
-                    + " This costs about $0.02 a month per queue, plus $0.01 for each of its partitions")
+            description = "measure the lag of all queues every minute for /metrics. Only a server with --table"
+                    + " needs this option. It costs about $0.02 a month per queue, plus $0.01 for each of"
+                    + " its partitions")
     boolean paysForQueueLag;
 
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
             converter = Level.class,
-            description = "error, warn, info or debug (default warn). The log goes to standard error."
-                    + " Every level except error includes the audit log of who changed a topic, a user or a"
-                    + " group. The info and debug levels also log each HTTP request, without its query string")
+            description = "error, warn, info or debug (default warn). The server logs to standard error. At"
+                    + " warn, that includes the audit log of who changed a topic, a user or a group. The"
+                    + " info and debug levels add each HTTP request, without its query string")
     Optional<LogLevel> logLevel = Optional.empty();
 
     @Option(

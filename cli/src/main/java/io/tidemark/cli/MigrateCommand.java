@@ -28,9 +28,10 @@ import picocli.CommandLine.Spec;
         name = "migrate",
         description = "convert the stored data of an earlier release; can be interrupted and resumed",
         footer = {
-            "Only layout 1 requires this command. Stop all functions and servers of the earlier"
-                    + " release before you run it. Layouts 2, 3 and 4 are upgraded automatically, before a"
-                    + " process first writes. --dry-run shows the current layout. See docs/upgrading.md.",
+            "The layout is the version of the storage format, and --dry-run shows that of"
+                    + " your data. Only layout 1 requires this command. Layouts 2, 3 and 4 are upgraded"
+                    + " automatically, before a process first writes. Stop all functions and servers of"
+                    + " the earlier release before you run the command. See docs/upgrading.md.",
             "",
             "Exit status: 0 if the data is converted, 1 if it is not."
         })

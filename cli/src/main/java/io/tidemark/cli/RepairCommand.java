@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         name = "repair",
         description = "make partitions with missing or damaged records readable again",
         footer = {
-            "Reads the whole log, shows what it would do, and asks for confirmation."
+            "Reads all topics, shows what it would do, and asks for confirmation."
                     + " It can be interrupted and run again. After a restore, run it before adopt-bucket,"
                     + " and before any producer writes. See docs/reference/recovery.md.",
             "",

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "restore",
-        description = "restore the log or a single topic to an earlier time, or restore a backup",
+        description = "restore all topics or a single topic to an earlier time, or restore a backup",
         footer = {
             "On AWS, the command first pauses maintenance for three days, so that old objects stay"
                     + " in the bucket. Without --time, it does nothing else."

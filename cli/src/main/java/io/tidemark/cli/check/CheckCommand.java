@@ -30,16 +30,18 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = "test whether a deployment works",
         footer = {
-            "Tests each function of the API, and each gateway behavior that Tidemark relies on."
-                    + " It also works with a server. Each check runs twice, and the FIRST column includes a"
-                    + " function's cold start. Some checks, such as transaction, make several calls."
-                    + " The value check writes to the values route with gzip, a key and a timestamp, and"
+            "Tests each Lambda function behind the API, and each behavior of API Gateway that"
+                    + " Tidemark relies on."
+                    + " It also works with a server. Each check runs twice, and the time in the FIRST column"
+                    + " includes any cold start. Some checks, such as"
+                    + " \"transaction\", make several calls. The check \"value\" writes to the route"
+                    + " /values with gzip, a key and a timestamp, and"
                     + " tries a write that must be rejected. The last lines list what was not tested.",
             "",
             "The command writes about 9 MB to a topic whose name begins with tidemark-check-, and"
                     + " deletes that topic when it ends, even after Ctrl-C."
                     + " A transactional id of the same name expires after seven days."
-                    + " The --function must be listed in the module's subscriber_functions, and must accept"
+                    + " The --function must be listed in the Terraform module's subscriber_functions, and must accept"
                     + " the value {\"tidemark_check\":true}.",
             "",
             "The command skips checks that you do not have permission to run, and creates its"
@@ -47,7 +49,8 @@ import picocli.CommandLine.Spec;
                     + " topics and transactional ids that begin with tidemark-check-, and for the group"
                     + " tidemark-check. --function requires ALTER on the cluster.",
             "",
-            "Status 403 counts as a failure if the gateway rejects every path that contains a"
+            "Status 403 normally means a missing permission, so the check is skipped. It"
+                    + " counts as a failure if API Gateway rejects every path that contains a"
                     + " colon, or if a simpler request to the same route succeeded, as when a firewall"
                     + " blocks only binary bodies.",
             "",

@@ -28,8 +28,9 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--time",
             paramLabel = "FIELD",
-            description = "the field that contains the timestamp, such as sent or meta.sent; several fields,"
-                    + " such as date,time; or now, for a file without timestamps")
+            description = "the field that contains the timestamp, such as created_at or meta.sent. If it is"
+                    + " spread over several fields, list them, as in date,time. For a file without"
+                    + " timestamps, pass --time now")
     Optional<String> time = Optional.empty();
 
     @Option(names = "--key", paramLabel = "FIELD", description = "the field to use as the record's key")
@@ -70,13 +71,15 @@ public final class InputOptions implements Cloneable {
     @Option(
             names = "--other-times",
             paramLabel = "join|split",
-            description = "whether a log line with a timestamp in a different position or format is joined to"
-                    + " the previous record, or starts a new one")
+            description = "what to do with a log line whose timestamp has a different position or format"
+                    + " than the others: add it to the previous record (join), or start a new record"
+                    + " (split)")
     Optional<OtherTimes> otherTimes = Optional.empty();
 
     @Option(
             names = "--ignore-beside-time",
-            description = "ignore text next to a timestamp that looks like its time zone or another part of it")
+            description = "use each timestamp as parsed, even if the text next to it looks like a time"
+                    + " zone, AM or PM, or more digits. Without this option, such a file is rejected")
     boolean ignoresBesideTime;
 
     @Option(

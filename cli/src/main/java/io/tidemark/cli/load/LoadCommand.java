@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
         description = "write CSV, TSV, JSON or log files to a topic, keeping their timestamps",
         footer = {
             "The topic is created if necessary. Run the command again after a failure, or when a"
-                    + " log has grown. No record is written twice.",
+                    + " log file has grown. It then writes only the records that it has not loaded yet."
+                    + " An export is the JSON lines that tidemark read prints.",
             "",
             "  tidemark load packages docs/sample/debian-packages.log",
             "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin",
@@ -94,15 +95,18 @@ public final class LoadCommand implements Callable<Integer> {
 
     @Option(
             names = "--again",
-            description = "load a file even if the topic already has some of its records, or its schema"
-                    + " IDs refer to different schemas in this registry")
+            description = "load a file that is rejected because the topic already has some of its records."
+                    + " This can create duplicates. The option also accepts an export whose schema IDs"
+                    + " are unknown in this registry, or refer to different schemas")
     boolean again;
 
     @Option(
             names = "--equal-rows",
             paramLabel = "new|loaded",
-            description = "whether leading rows that match a loaded file are new or already loaded."
-                    + " Applies with --time now, and to a file in another directory")
+            description = "if the file begins with the same rows as a file that was loaded earlier: write"
+                    + " these rows again (new), or skip them (loaded). The command asks for this option"
+                    + " if it cannot tell, which happens with --time now, or if the two files are in"
+                    + " different directories")
     Optional<EqualRows> equalRows = Optional.empty();
 
     @Option(names = "--dry-run", description = "only validate the files, and print a summary of each")

@@ -20,10 +20,11 @@ import picocli.CommandLine.Mixin;
 /** The command {@code tidemark cost}. */
 @Command(
         name = "cost",
-        description = "show what the servers' requests cost on AWS, and how to pay less",
+        description = "estimate the cost of the servers' S3 and DynamoDB requests, and show how to pay" + " less",
         footer = {
-            "Shows the cost by cause, the recommended provisioned capacity, the clients that cause"
-                    + " early flushes, and how much a cap on early flushes would save."
+            "Shows the cost by cause, the recommended provisioned capacity, the clients that make"
+                    + " a server write before its commit interval ends (early"
+                    + " flushes), and how much the server option --max-early-flushes would save."
                     + " Any server reports the cost of all servers. In a pipe, the output is one JSON object.",
             "",
             "  tidemark cost --url https://kafka.orders.internal:8080 --user admin --ca ca.pem",

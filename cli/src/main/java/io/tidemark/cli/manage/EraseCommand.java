@@ -41,11 +41,15 @@ import picocli.CommandLine.Spec;
         name = "erase",
         description = "erase a key's records from a topic, its dead letters and its Iceberg table",
         footer = {
-            "Searches the topic, asks for confirmation, and writes a tombstone to each partition"
-                    + " that has exactly this key.",
-            "If the key may remain in dead letters or in the Iceberg table, the command fails and" + " says where.",
+            "Searches the topic, asks for confirmation, and writes a tombstone to each"
+                    + " partition that has exactly this key. Background maintenance then removes the"
+                    + " key's earlier records, usually within minutes. The topic does not have to be"
+                    + " compacted.",
+            "",
+            "The command also erases the key from the topic's dead letters and its Iceberg"
+                    + " table. If it cannot do that, it fails and says where the key may remain.",
             "Values and headers are not searched, so a dead letter without a key remains,"
-                    + " including its error message.",
+                    + " including its error message. See docs/erasing.md.",
             "",
             "  tidemark erase customers --key c-17"
         })

@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seek",
         aliases = "create",
-        description = "move an inactive group to a time or an offset in a topic; creates the group if necessary",
+        description = "reset an inactive group's offsets in a topic to a time or an offset; creates the"
+                + " group if necessary",
         footer = {
             "  tidemark groups seek billing orders --to 'yesterday 09:30' --dry-run",
             "  tidemark groups seek billing orders --offset 4711 --partition 2",

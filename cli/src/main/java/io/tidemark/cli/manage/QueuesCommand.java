@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark queues}. */
 @Command(
         name = "queues",
-        description = "manage queues, which distribute a topic's records among workers",
+        description = "manage queues, which distribute a topic's records among workers, like Kafka's" + " share groups",
         addMethodSubcommands = false,
         footer = {
             "  tidemark queues create orders billing --start earliest",
@@ -70,7 +70,10 @@ public final class QueuesCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "TOPIC")
         String topic = "";
 
-        @Parameters(index = "1", paramLabel = "GROUP", description = "the workers' group")
+        @Parameters(
+                index = "1",
+                paramLabel = "GROUP",
+                description = "the name of the queue, which is also its workers' group ID")
         String group = "";
 
         String path() {
@@ -143,8 +146,9 @@ public final class QueuesCommand implements Runnable {
             @Option(
                             names = "--start",
                             paramLabel = "TIME",
-                            description = SeekTarget.DESCRIPTION + " (default: latest, which skips the existing"
-                                    + " records, unless the group sets share.auto.offset.reset)")
+                            description = "where to start: " + SeekTarget.DESCRIPTION
+                                    + " (default: latest, which skips the existing records). The group config"
+                                    + " share.auto.offset.reset changes this default")
                     Optional<String> start,
             @Option(
                             names = "--dead-letters",
@@ -152,8 +156,8 @@ public final class QueuesCommand implements Runnable {
                             arity = "1",
                             description = "write records that workers reject or repeatedly fail on to"
                                     + " the dead-letter topic dlq.GROUP."
-                                    + " A group's additional queues use a topic whose name begins"
-                                    + " with that (default: true)")
+                                    + " If the group already has a queue on another topic, this queue gets its own"
+                                    + " dead-letter topic, which \"queues describe\" shows (default: true)")
                     Optional<Boolean> deadLetters,
             @Option(
                             names = "--retry-backoff-ms",
@@ -311,7 +315,9 @@ public final class QueuesCommand implements Runnable {
         }
     }
 
-    @Command(description = "move a queue to a time; this cancels its workers' locks")
+    @Command(
+            description =
+                    "reset a queue's offsets to a time; this cancels the locks that workers hold on" + " its records")
     void seek(
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
@@ -386,7 +392,7 @@ public final class QueuesCommand implements Runnable {
         listing.say("Paused the function of " + name.group + ".");
     }
 
-    @Command(description = "resume a queue's function, even if it is backing off after a rejected invocation")
+    @Command(description = "resume a queue's function, even if it is backing off after a refused invocation")
     void resume(@Mixin Name name) {
         control(connection.connect(), name, "resume");
         listing.say("Resumed the function of " + name.group + ".");

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark subscriptions}. */
 @Command(
         name = "subscriptions",
-        description = "manage subscriptions, which invoke a function with new records",
+        description = "manage subscriptions, which invoke a function with new records, like a Lambda"
+                + " event source mapping",
         addMethodSubcommands = false,
         footer = {
             "  tidemark subscriptions create orders billing --function http://127.0.0.1:9000",
@@ -234,8 +235,8 @@ public final class SubscriptionsCommand implements Runnable {
             @Option(
                             names = "--start",
                             paramLabel = "TIME",
-                            description =
-                                    SeekTarget.DESCRIPTION + " (default: latest, which skips the existing records)")
+                            description = "where to start: " + SeekTarget.DESCRIPTION
+                                    + " (default: latest, which skips the existing records)")
                     Optional<String> start,
             @Mixin ZoneOption times) {
         SubscriptionSettings body = settings.over(Optional.empty(), start.map(text -> SeekTarget.start(text, times)));
@@ -258,7 +259,7 @@ public final class SubscriptionsCommand implements Runnable {
         listing.say("Changed the subscription " + name.name + ".");
     }
 
-    @Command(description = "move a subscription to a time")
+    @Command(description = "reset a subscription's offsets to a time")
     void seek(
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
@@ -363,7 +364,9 @@ public final class SubscriptionsCommand implements Runnable {
         listing.say("The replay is done. The function has handled " + PartitionRange.count(handled) + ".");
     }
 
-    @Command(description = "delete a subscription, including its redrive and replay; its dead letters are kept")
+    @Command(
+            description =
+                    "delete a subscription, and end any redrive or replay in progress; its dead" + " letters are kept")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");

@@ -33,9 +33,11 @@ import picocli.CommandLine.Spec;
         name = "trim",
         description = "delete the records before a time or an offset",
         footer = {
-            "Each partition keeps its first record at or after the time, and every record that was"
-                    + " written after it.",
-            "If older records remain as a result, the command counts them and exits with status 1.",
+            "With --before, each partition is deleted up to its first record at or after that" + " time.",
+            "Records with older timestamps that follow that record are kept. The command then"
+                    + " counts them, and exits with status 1 after the trim. To delete them too, specify"
+                    + " a later time or --before-offset, which also deletes the newer records in"
+                    + " between.",
             "",
             "  tidemark topics trim orders --before -30d --dry-run",
             "  tidemark topics trim orders --before-offset 5000 --partition 2"

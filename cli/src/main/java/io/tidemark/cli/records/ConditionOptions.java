@@ -37,7 +37,7 @@ final class ConditionOptions {
             paramLabel = "CONDITION",
             converter = WhereConverter.class,
             description = "only records whose fields meet this condition, such as city=Oslo, 'url=/api/*' or"
-                    + " 'sum>100'. Combine conditions with \"and\" and \"or\"."
+                    + " 'amount>100'. Combine conditions with \"and\" and \"or\"."
                     + " If the option is repeated, a record must meet each one")
     List<Condition.AnyOf> where = new ArrayList<>();
 

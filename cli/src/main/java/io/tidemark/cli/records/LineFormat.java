@@ -32,8 +32,9 @@ final class LineFormat {
 
     @Option(
             names = {"-Z", "--tombstone"},
-            description = "write tombstones, which are records without a value: for --key, for each line with an"
-                    + " empty value after --key-separator, or otherwise for the key on each line")
+            description = "write tombstones, which are records without a value. With --key, write one"
+                    + " tombstone. With --key-separator, each line with an empty value becomes a"
+                    + " tombstone. With neither, each line is the key of a tombstone")
     boolean tombstone;
 
     @Option(

@@ -19,9 +19,11 @@ final class ParseOption {
     @Option(
             names = "--parse",
             paramLabel = "FORMAT",
-            description = "the format of values that are not JSON: a pattern such as '<_> job <name> took <ms> ms',"
-                    + " lambda, logfmt, access, json (after any prefix) or none. Repeat it to try several in order"
-                    + " (default: lambda, logfmt, access)")
+            description = "how to extract fields from values that are not JSON: lambda (AWS Lambda logs),"
+                    + " logfmt, access (nginx or Apache access logs), json (a JSON object after any"
+                    + " prefix), none, or a pattern. In a pattern such as '<_> job <name> took <ms> ms',"
+                    + " <name> captures a field and <_> skips text. Repeat the option to try several"
+                    + " formats in order (default: lambda, logfmt, access)")
     List<String> formats = new ArrayList<>();
 
     void check() {

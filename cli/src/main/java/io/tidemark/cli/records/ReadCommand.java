@@ -67,9 +67,9 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-o", "--offset"},
             paramLabel = "N",
-            description = "start at this offset of a single partition."
-                    + " To start in each partition, use start, end, or -5 for five records before"
-                    + " the end. @TIME and @TIME:TIME are short for --from and --to")
+            description = "where to start. An offset such as 4711 needs a single partition. The values"
+                    + " start, end, and -5 for five records before the end apply to each partition."
+                    + " @TIME is short for --from, and @TIME:TIME for --from and --to")
     Optional<String> typedOffset = Optional.empty();
 
     @Option(
@@ -86,8 +86,8 @@ public final class ReadCommand implements Runnable {
     @Option(
             names = {"-n", "--limit"},
             paramLabel = "N",
-            description = "print at most this many records: with --newest the newest by timestamp, and with"
-                    + " --from the oldest")
+            description = "stop after N records. With --newest, these are the N with the latest timestamps."
+                    + " With --from but without --newest, they are the N with the earliest timestamps")
     long limit = Long.MAX_VALUE;
 
     @Option(
@@ -98,8 +98,8 @@ public final class ReadCommand implements Runnable {
 
     @Option(
             names = "--newest",
-            description = "with -n, print the newest records by timestamp."
-                    + " Without -n, print all records, the most recently written first")
+            description = "read backward, starting with the records that were written last. With -n, select"
+                    + " and sort the records by timestamp instead")
     boolean newest;
 
     @Option(

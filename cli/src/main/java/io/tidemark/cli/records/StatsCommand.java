@@ -105,14 +105,15 @@ public final class StatsCommand implements Runnable, StatsRead.Caller {
     @Option(
             names = "--top",
             paramLabel = "N",
-            description = "only the N rows in which the first aggregate is largest, or smallest for --min")
+            description = "only the N rows with the largest value of the first aggregate. If that aggregate"
+                    + " is --min, the N rows with the smallest value")
     Optional<Integer> top = Optional.empty();
 
     @Option(
             names = "--max-groups",
             paramLabel = "N",
-            description = "fail if there are more than N groups, or 10 times as many values for"
-                    + " --percentile and --distinct (default 100000)")
+            description = "fail if there are more than N groups (default 100000). --percentile and"
+                    + " --distinct can together hold 10 times N distinct values")
     int maxGroups = 100_000;
 
     @Mixin

@@ -42,8 +42,12 @@ final class TextFilter {
     @Option(
             names = "--grep-in",
             paramLabel = "PLACES",
-            description = "where to search. all (default): decoded keys and values, and headers."
-                    + " stored: the keys and values as stored. auto: all for a record with a schema, otherwise stored")
+            description = {
+                "where to search:",
+                "all: decoded keys and values, and headers (default)",
+                "stored: the stored bytes of keys and values",
+                "auto: \"all\" if the record has a schema, else \"stored\""
+            })
     Optional<RecordSearch.Scope> scope = Optional.empty();
 
     @Option(

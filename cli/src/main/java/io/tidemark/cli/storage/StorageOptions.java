@@ -34,7 +34,7 @@ public final class StorageOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
             converter = Directory.class,
-            description = "the data directory, which only one process can use at a time (default ./.tidemark)")
+            description = "the data directory (default: .tidemark). Only one process can use it at a time")
     Path data = StorageBackend.DEFAULT_DIRECTORY;
 
     @Option(
