@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark copy}: copies a whole log between directories and deployments. */
 @Command(
         name = "copy",
-        description = "copy a deployment or a data directory to an empty one; can be interrupted and" + " resumed",
+        description = "copy a deployment or a data directory to an empty one; can be interrupted and resumed",
         footer = {
             "The source must not change during the copy. See docs/copy.md, which also shows how to"
                     + " copy a single topic.",

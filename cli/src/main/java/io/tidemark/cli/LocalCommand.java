@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "local",
         aliases = "server",
-        description = "run a server with the web UI, the HTTP API and the Kafka API (both names do the" + " same)",
+        description = "run a server with the web UI, the HTTP API and the Kafka API; local and server are the same",
         footer = "When the server is ready, it prints one line with both addresses. Stop it with SIGTERM or Ctrl-C.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class LocalCommand implements Callable<Integer> {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 /** The command {@code tidemark cost}. */
 @Command(
         name = "cost",
-        description = "estimate the cost of the servers' S3 and DynamoDB requests, and show how to pay" + " less",
+        description = "estimate the cost of the servers' S3 and DynamoDB requests, and show how to pay less",
         footer = {
             "Shows the cost by cause, the recommended provisioned capacity, the clients that make"
                     + " a server write before its commit interval ends (early"

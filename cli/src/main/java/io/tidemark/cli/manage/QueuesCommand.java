@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark queues}. */
 @Command(
         name = "queues",
-        description = "manage queues, which distribute a topic's records among workers, like Kafka's" + " share groups",
+        description = "manage queues, which distribute a topic's records among workers, like Kafka's share groups",
         addMethodSubcommands = false,
         footer = {
             "  tidemark queues create orders billing --start earliest",
@@ -315,9 +315,7 @@ public final class QueuesCommand implements Runnable {
         }
     }
 
-    @Command(
-            description =
-                    "reset a queue's offsets to a time; this cancels the locks that workers hold on" + " its records")
+    @Command(description = "reset a queue's offsets to a time; this cancels the locks that workers hold on its records")
     void seek(
             @Mixin Name name,
             @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)

@@ -365,8 +365,7 @@ public final class SubscriptionsCommand implements Runnable {
     }
 
     @Command(
-            description =
-                    "delete a subscription, and end any redrive or replay in progress; its dead" + " letters are kept")
+            description = "delete a subscription, and end any redrive or replay in progress; its dead letters are kept")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");

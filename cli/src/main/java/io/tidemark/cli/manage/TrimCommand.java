@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "trim",
         description = "delete the records before a time or an offset",
         footer = {
-            "With --before, each partition is deleted up to its first record at or after that" + " time.",
+            "With --before, each partition is deleted up to its first record at or after that time.",
             "Records with older timestamps that follow that record are kept. The command then"
                     + " counts them, and exits with status 1 after the trim. To delete them too, specify"
                     + " a later time or --before-offset, which also deletes the newer records in"
