@@ -102,6 +102,9 @@ public final class DeadLetterTopics {
      * Appends dead letters as one batch, and creates their topic if it is missing. Leaves out those whose record is
      * being erased. Queues use this too.
      *
+     * <p>Fails with a retriable error if a record has been deleted and may also have been erased. The caller's retry
+     * reads the log again, and treats the record like any other that was deleted before its delivery.
+     *
      * @param deadLetters by the offset that their record has in the partition {@code read}
      */
     public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> deadLetters) {
@@ -113,6 +116,14 @@ public final class DeadLetterTopics {
                             check.covers(read, each.getKey(), each.getValue().key()));
             if (kept.isEmpty()) {
                 return ResultOrError.of(0L);
+            }
+            boolean mayBeErased = kept.entrySet().stream()
+                    .anyMatch(each -> check.cannotTell(
+                            read, each.getKey(), each.getValue().key()));
+            if (mayBeErased) {
+                return ResultOrError.failure(
+                        KafkaError.KAFKA_STORAGE_ERROR,
+                        "The record was deleted during its delivery, and its key may have been erased.");
             }
             return write(topic, List.copyOf(kept.values())).map(BatchAppendResult::baseOffset);
         });

@@ -75,8 +75,11 @@ public record ErasureRequests(long revision, List<ErasureRequest> requests, long
             return next >= 0 && next <= offset;
         }
 
-        /** After a restore, offsets are used again. So the time must show that this is no producer's tombstone. */
-        public boolean names(StoredBatch batch) {
+        /**
+         * Returns whether this is the batch with the request's tombstone. The offset alone does not prove that, because
+         * a restored log can have a producer's record there.
+         */
+        public boolean isTombstoneBatch(StoredBatch batch) {
             return batch.baseOffset() == offset
                     && batch.lastOffset() == offset
                     && batch.producerId().isEmpty()

@@ -14,12 +14,16 @@ import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * Finds the keys for which a partition has unfinished erasure requests. Their records can still be read until the
  * erasure pass has run, so code that copies records elsewhere must check for them. Thread-safe.
+ *
+ * <p>A request stores the offset of its tombstone, but not the key, so this class fetches the tombstone. If a store
+ * fails, the methods throw.
  */
 public final class ErasedKeys {
     private final ItemStore items;
@@ -27,7 +31,20 @@ public final class ErasedKeys {
     private final PartitionFetcher fetcher;
     private final LruCache<Tombstone, Bytes> hashes = new LruCache<>(2 * ErasureRequests.MAX_REQUESTS);
 
+    /** The key of the cache. The timestamp tells tombstones apart if a recreated topic uses the same offset again. */
     private record Tombstone(TopicPartition partition, long offset, long timestampMs) {}
+
+    /**
+     * The erasure requests of a partition.
+     *
+     * @param tombstones the offset of the last tombstone of each key that is being erased, by the SHA-256 of the key
+     * @param unknownBelow a record below this offset may have been erased by a request whose key is no longer known.
+     *     All such records have been deleted from the log.
+     */
+    private record Erasures(Map<Bytes, Long> tombstones, long unknownBelow) {
+        /** The requests are deleted together with their topic. */
+        static final Erasures OF_DELETED_TOPIC = new Erasures(Map.of(), Long.MAX_VALUE);
+    }
 
     public ErasedKeys(ItemStore items, TopicAndPartitionFinder partitions, PartitionFetcher fetcher) {
         this.partitions = partitions;
@@ -36,59 +53,104 @@ public final class ErasedKeys {
     }
 
     /**
-     * Tests whether an erasure request covers a record: the record is the request's tombstone, or an earlier record
-     * with the same key. Used by one thread.
+     * Tests records against the erasure requests. It reads a partition's requests only once, when it gets the first
+     * record of that partition with a key. Used by one thread.
      */
-    public interface Check {
-        boolean covers(TopicPartition partition, long offset, Optional<Bytes> key);
+    public final class Check {
+        private final long from;
+        private final Map<TopicPartition, Erasures> known = new HashMap<>();
+
+        private Check(long from) {
+            this.from = from;
+        }
+
+        /** Returns whether the record is the tombstone of a request, or an earlier record with the same key. */
+        public boolean covers(TopicPartition partition, long offset, Optional<Bytes> key) {
+            if (key.isEmpty()) {
+                return false;
+            }
+            Long tombstone =
+                    erasuresOf(partition).tombstones().get(Sha256.of(key.get().asByteBuffer()));
+            return tombstone != null && offset <= tombstone;
+        }
+
+        /**
+         * Returns whether the record may have been erased although {@link #covers} is false, because its topic or a
+         * later tombstone has been deleted. The record has then been deleted too, so this matters only to a caller that
+         * has kept it in memory, such as during the invocation of a function.
+         */
+        public boolean cannotTell(TopicPartition partition, long offset, Optional<Bytes> key) {
+            return key.isPresent() && offset < erasuresOf(partition).unknownBelow();
+        }
+
+        private Erasures erasuresOf(TopicPartition partition) {
+            return known.computeIfAbsent(partition, name -> readErasures(name, from));
+        }
     }
 
-    /**
-     * Returns a check for records at or after {@code from}. The check reads a partition's erasure requests only once,
-     * when it gets the first record of that partition with a key.
-     */
+    /** Returns a check for records at or after {@code from}. */
     public Check check(long from) {
-        Map<TopicPartition, Map<Bytes, Long>> known = new HashMap<>();
-        return (partition, offset, key) -> key.map(bytes -> Sha256.of(bytes.asByteBuffer()))
-                .map(hash -> known.computeIfAbsent(partition, name -> read(name, from))
-                        .get(hash))
-                .filter(tombstone -> offset <= tombstone)
-                .isPresent();
+        return new Check(from);
     }
 
     /**
      * Returns a map from the SHA-256 of each key that is being erased to the offset of its last tombstone. Omits
-     * tombstones below {@code from}.
+     * tombstones below {@code from}. Also omits deleted tombstones, because the log has no record of their key before
+     * them.
      */
     public Map<Bytes, Long> read(TopicPartition name, long from) {
-        if (!(partitions.find(name) instanceof ResultOrError.Success<ResolvedPartition> found)) {
-            return Map.of();
-        }
-        Map<Bytes, Long> keys = new HashMap<>();
-        for (ErasureRequest request :
-                ErasureRequests.read(items, found.value().id()).where(request -> request.offset() >= from)) {
-            Tombstone tombstone = new Tombstone(name, request.offset(), request.requestedMs());
-            hashes.get(tombstone).or(() -> fetchHash(name, request)).ifPresent(hash -> {
-                hashes.put(tombstone, hash);
-                keys.put(hash, request.offset());
-            });
-        }
-        return keys;
+        return readErasures(name, from).tombstones();
     }
 
-    private Optional<Bytes> fetchHash(TopicPartition name, ErasureRequest request) {
-        FetchResult result = fetcher.fetch(new FetchRequest(
-                name, request.offset(), 1, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty()));
-        if (result instanceof FetchResult.FailedFetch failed) {
-            throw new StoreUnavailableException(Effect.NONE, failed.details().message());
+    private Erasures readErasures(TopicPartition name, long from) {
+        return switch (partitions.find(name)) {
+            case ResultOrError.Success<ResolvedPartition>(var found) ->
+                findKeys(name, ErasureRequests.read(items, found.id()).where(request -> request.offset() >= from));
+            // The lookup returns an error only if the partition does not exist. A failure of the store throws.
+            case ResultOrError.Failure<ResolvedPartition> _ -> Erasures.OF_DELETED_TOPIC;
+        };
+    }
+
+    private Erasures findKeys(TopicPartition name, List<ErasureRequest> requests) {
+        Map<Bytes, Long> tombstones = new HashMap<>();
+        long unknownBelow = 0;
+        for (ErasureRequest request : requests) {
+            Tombstone tombstone = new Tombstone(name, request.offset(), request.requestedMs());
+            Optional<Bytes> hash = hashes.get(tombstone);
+            if (hash.isEmpty()) {
+                switch (fetchTombstone(name, request)) {
+                    case FetchedBatches fetched -> hash = keyHashIn(fetched, request);
+                    // Retention or a trim has deleted the tombstone, and with it all earlier records.
+                    case FetchResult.OutOfRange range ->
+                        unknownBelow = Math.max(unknownBelow, Math.min(request.offset() + 1, range.logStartOffset()));
+                    case FetchResult.FailedFetch failed ->
+                        throw new StoreUnavailableException(
+                                Effect.NONE, failed.details().message());
+                }
+            }
+            if (hash.isPresent()) {
+                hashes.put(tombstone, hash.get());
+                tombstones.put(hash.get(), request.offset());
+            }
         }
-        return result instanceof FetchedBatches fetched
-                ? fetched.batches().stream()
-                        .filter(request::names)
-                        .flatMap(batch -> batch.records().stream())
-                        .flatMap(tombstone -> tombstone.key().stream())
-                        .map(key -> Sha256.of(key.asByteBuffer()))
-                        .findFirst()
-                : Optional.empty();
+        return new Erasures(tombstones, unknownBelow);
+    }
+
+    private FetchResult fetchTombstone(TopicPartition name, ErasureRequest request) {
+        return fetcher.fetch(new FetchRequest(
+                name, request.offset(), 1, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty()));
+    }
+
+    /**
+     * Returns empty if the log does not have the tombstone at its offset. Then either maintenance has removed it after
+     * the key's earlier records, or the request is invalid in a restored log, and erases nothing.
+     */
+    private static Optional<Bytes> keyHashIn(FetchedBatches fetched, ErasureRequest request) {
+        return fetched.batches().stream()
+                .filter(request::isTombstoneBatch)
+                .flatMap(batch -> batch.records().stream())
+                .flatMap(tombstone -> tombstone.key().stream())
+                .map(key -> Sha256.of(key.asByteBuffer()))
+                .findFirst();
     }
 }

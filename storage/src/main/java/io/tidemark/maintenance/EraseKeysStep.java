@@ -179,7 +179,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
             Consumer<StoredBatch> read = batch -> {
                 ErasureRequest request = unread.get(batch.baseOffset());
                 if (request != null
-                        && request.names(batch)
+                        && request.isTombstoneBatch(batch)
                         && batch.records().get(0).value().isEmpty()) {
                     BatchCompactor.readKeys(batch, (offset, key) -> {
                         key.ifPresent(bytes -> keys.put(Bytes.copyOf(bytes.asByteBuffer()), offset));
@@ -241,7 +241,7 @@ record EraseKeysStep(ItemStore items, ObjectStore objects, RuntimeEnvironment en
                     .collect(Collectors.toMap(ErasureRequest::offset, request -> request));
             boolean isRemoved = rewrite(swapper, segment, batch -> {
                 ErasureRequest request = inside.get(batch.baseOffset());
-                return request != null && request.names(batch) ? Optional.empty() : Optional.of(batch);
+                return request != null && request.isTombstoneBatch(batch) ? Optional.empty() : Optional.of(batch);
             });
             return isRemoved && outdateKeyFiles(segment.lastOffset()) ? end(List.copyOf(inside.values())) : OVERTAKEN;
         }

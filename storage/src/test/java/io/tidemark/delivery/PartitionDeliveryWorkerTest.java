@@ -145,24 +145,61 @@ final class PartitionDeliveryWorkerTest {
 
     @Test
     void recordThatIsErasedDuringItsCallBecomesNoDeadLetterNorDoesItsTombstone() {
-        TopicPartition first = new TopicPartition(DeliveryEnvironment.TOPIC, 0);
-        env.subscribe();
-        env.answer(_ -> {
-            if (env.calls.size() == 5) {
-                TestEnvironment.value(env.process.erasures().erase(first, Bytes.utf8("ann"), RequestDeadline.NONE));
-            }
-            return DeliveryEnvironment.failed();
-        });
-        NewRecord record = new NewRecord(
-                env.log.clock().millis(), Optional.of(Bytes.utf8("ann")), Optional.of(Bytes.utf8("secret")), List.of());
-        TestEnvironment.value(
-                TestEnvironment.produce(env.process, first, BatchWriter.plain(List.of(record), Optional.empty())));
-
-        env.deliver();
-        env.passes(Duration.ofMinutes(15));
+        failRecordOfAnn(() -> erase("ann"));
 
         assertThat(env.progress(0).cursor().next()).isEqualTo(2);
         assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void recordThatIsErasedAndTrimmedDuringItsCallBecomesNoDeadLetter() {
+        failRecordOfAnn(() -> {
+            erase("ann");
+            env.log.deleteBefore(TopicEnvironment.partition(0), 2);
+        });
+
+        assertThat(env.deadLetters()).isEmpty();
+        assertThat(env.progress(0).cursor().next()).isEqualTo(2);
+    }
+
+    @Test
+    void erasedRecordWhoseTopicIsDeletedDuringItsCallBecomesNoDeadLetter() {
+        failRecordOfAnn(() -> {
+            erase("ann");
+            value(env.process.topics().delete(TOPIC));
+        });
+
+        assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void recordThatIsTrimmedDuringItsCallBecomesADeadLetterIfOnlyAnotherKeyIsErased() {
+        failRecordOfAnn(() -> {
+            erase("bob");
+            env.log.deleteBefore(TopicEnvironment.partition(0), 1);
+        });
+
+        assertThat(env.deadLetters()).hasSize(1);
+    }
+
+    /** Delivers a record with the key "ann" to a function that always fails. */
+    private void failRecordOfAnn(Runnable duringLastTry) {
+        env.subscribe();
+        env.answer(_ -> {
+            if (env.calls.size() == 5) {
+                duringLastTry.run();
+            }
+            return failed();
+        });
+        NewRecord record = new NewRecord(
+                env.log.clock().millis(), Optional.of(Bytes.utf8("ann")), Optional.of(Bytes.utf8("secret")), List.of());
+        value(TopicEnvironment.produce(env.process, 0, BatchWriter.plain(List.of(record), Optional.empty())));
+        env.deliver();
+        env.passes(Duration.ofMinutes(15));
+    }
+
+    private void erase(String key) {
+        value(env.process.erasures().erase(new TopicPartition(TOPIC, 0), Bytes.utf8(key), RequestDeadline.NONE));
     }
 
     @Test

@@ -345,9 +345,9 @@ final class EraseKeysStepTest {
                 BatchWriter.plain(List.of(tombstone), Optional.of(new ProducerIdAndSequence(7, (short) 0, 0)));
         ErasureRequest request = new ErasureRequest(3, 5, 0, 5);
 
-        assertThat(request.names(StoredBatch.at(3, one))).isTrue();
+        assertThat(request.isTombstoneBatch(StoredBatch.at(3, one))).isTrue();
         assertThat(List.of(StoredBatch.at(2, two), StoredBatch.at(3, two), StoredBatch.at(3, ofAProducer)))
-                .noneMatch(request::names);
+                .noneMatch(request::isTombstoneBatch);
     }
 
     @Test
