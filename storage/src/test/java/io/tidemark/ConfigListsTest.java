@@ -49,7 +49,7 @@ final class ConfigListsTest {
         assertThat(find("`([a-z]+\\.[a-z.]+)`", section("Configs that delete data")))
                 .as("%s; CONTRIBUTING.md names the other places that must know such a config", MANUAL)
                 .containsExactlyInAnyOrderElementsOf(names(TopicConfigKeys.all().stream()
-                        .filter(key -> key.effect() != Effect.NONE && key.effect() != Effect.OTHER)));
+                        .filter(key -> key.effect() != Effect.NONE && key.effect() != Effect.DELETES_NOTHING)));
     }
 
     @Test

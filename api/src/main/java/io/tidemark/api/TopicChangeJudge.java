@@ -15,7 +15,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
-import io.tidemark.wire.ProblemData.Need;
+import io.tidemark.wire.ProblemData.RequiredConfirmation;
 import io.tidemark.wire.RiskyChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,17 +31,17 @@ import java.util.function.Predicate;
  * then treated like a write that comes just after the change.
  *
  * @param topic the state that the change is based on. If another request changes it first, the check is repeated.
- * @param allowed the request's list {@code allow}
+ * @param allowed the request's list {@code allow}, which names the risks that the caller accepts
  */
 record TopicChangeJudge(
         TableAdmin tables, PartitionOffsetsAndSizeReader offsets, Topic topic, List<RiskyChange> allowed) {
     void checkConfigs(TopicConfig after) {
-        List<Need> unconfirmed = new ArrayList<>();
+        List<RequiredConfirmation> unconfirmed = new ArrayList<>();
         boolean deletesRows = false;
         for (TopicConfigKey key : TopicConfigKeys.all()) {
-            Optional<Need> need = need(key, after).filter(found -> !allowed.contains(found.allow()));
-            if (need.isPresent()) {
-                unconfirmed.add(need.get());
+            Optional<RequiredConfirmation> required = confirmationFor(key, after);
+            if (required.isPresent() && !allowed.contains(required.get().allow())) {
+                unconfirmed.add(required.get());
                 deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
             }
         }
@@ -64,18 +64,19 @@ record TopicChangeJudge(
                             + " topic with more partitions.",
                     ErrorDetails.of(ErrorName.COMPACTED_TOPIC_HAS_RECORDS)));
         }
-        throw Confirmations.refusal(List.of(new Need(
+        throw Confirmations.refusal(List.of(new RequiredConfirmation(
                 RiskyChange.MORE_PARTITIONS,
                 "Increasing the partitions from " + topic.partitionCount() + " to " + count
                         + " cannot be undone, and moves keys to other partitions."
                         + " A consumer that is behind can then receive a key's newer records before its older ones.")));
     }
 
-    private Optional<Need> need(TopicConfigKey key, TopicConfig after) {
+    /** Returns the confirmation that the change of this config requires, or empty if it can delete nothing. */
+    private Optional<RequiredConfirmation> confirmationFor(TopicConfigKey key, TopicConfig after) {
         TopicConfig before = topic.config();
         String name = key.name();
         return switch (key.effect()) {
-            case NONE, OTHER -> Optional.empty();
+            case NONE, DELETES_NOTHING -> Optional.empty();
             case EXPIRES_RECORDS ->
                 ofPolicy(
                         CleanupPolicy.DELETE,
@@ -97,6 +98,8 @@ record TopicChangeJudge(
                 }
                 yield Optional.empty();
             }
+            // The hold is how long retention and compaction wait for records to be copied to the Iceberg table.
+            // Disabling the table ends the hold too, and the message then names that config as the cause.
             case HOLDS_FOR_TABLE -> {
                 boolean removesRecords = after.isCompacted()
                         || after.retentionTime().isPresent()
@@ -114,12 +117,12 @@ record TopicChangeJudge(
      * Checks a limit that applies only under this cleanup policy. Adding the policy activates an existing limit, which
      * can delete data just like lowering the limit.
      */
-    private Optional<Need> ofPolicy(CleanupPolicy policy, String name, TopicConfig after, String loss) {
+    private Optional<RequiredConfirmation> ofPolicy(CleanupPolicy policy, String name, TopicConfig after, String loss) {
         if (!after.cleanupPolicy().contains(policy) || limit(after, name) == Long.MAX_VALUE) {
             return Optional.empty();
         }
         if (!topic.config().cleanupPolicy().contains(policy)) {
-            return Optional.of(need(RiskyChange.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
+            return Optional.of(confirmationOfLoss(RiskyChange.OTHER_CLEANUP_POLICY, "cleanup.policy", after, loss));
         }
         return isLower(name, after) ? lowerRetention(name, after, "records") : Optional.empty();
     }
@@ -136,12 +139,12 @@ record TopicChangeJudge(
         return limit(after, name) < limit(topic.config(), name);
     }
 
-    private Optional<Need> lowerRetention(String cause, TopicConfig after, String loss) {
-        return Optional.of(need(RiskyChange.LOWER_RETENTION, cause, after, loss));
+    private Optional<RequiredConfirmation> lowerRetention(String cause, TopicConfig after, String loss) {
+        return Optional.of(confirmationOfLoss(RiskyChange.LOWER_RETENTION, cause, after, loss));
     }
 
-    private Need need(RiskyChange risk, String cause, TopicConfig after, String loss) {
-        return new Need(
+    private RequiredConfirmation confirmationOfLoss(RiskyChange risk, String cause, TopicConfig after, String loss) {
+        return new RequiredConfirmation(
                 risk,
                 "Changing " + cause + " from " + inWords(topic.config(), cause) + " to " + inWords(after, cause)
                         + " can delete " + loss + ".");

@@ -94,7 +94,8 @@ record DirectoryRestoreRun(Path data, Path backup, PrintWriter out, RuntimeEnvir
         if (!outcome.droppedTopics().isEmpty()) {
             lines.add("Dropped these topics, with their tables: " + String.join(", ", outcome.droppedTopics()) + ".");
         }
-        lines.add("Users, passwords and ACLs come from the " + (outcome.hasOldUsers() ? "previous data." : "backup."));
+        lines.add("Users, passwords and ACLs come from the "
+                + (outcome.usersMatchOldLog() ? "previous data." : "backup."));
         lines.add(
                 outcome.jumpedPartitions() == 0
                         ? "No offsets have jumped: each partition continues at or just above its"

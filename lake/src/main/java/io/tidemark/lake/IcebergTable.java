@@ -301,8 +301,11 @@ final class IcebergTable {
         });
     }
 
-    /** Removes files with expired or erased rows and adds the rest of their rows, unless one has changed since the snapshot. */
-    void expire(long snapshotId, List<DataFile> removed, List<DataFile> rest) {
+    /**
+     * Removes expired or erased rows, by replacing the files that contain them with files that have the rest of their
+     * rows. Fails if one of the files has changed since the snapshot.
+     */
+    void removeRows(long snapshotId, List<DataFile> removed, List<DataFile> rest) {
         commit((staged, obsolete) -> {
             OverwriteFiles overwrite = staged.newOverwrite()
                     .validateFromSnapshot(snapshotId)

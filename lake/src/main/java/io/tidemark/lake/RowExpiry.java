@@ -57,7 +57,7 @@ record RowExpiry(Duration retention) {
             }
         }
         if (!expired.isEmpty()) {
-            table.expire(metadata.currentSnapshot().snapshotId(), expired, List.of());
+            table.removeRows(metadata.currentSnapshot().snapshotId(), expired, List.of());
         }
         if (!overdue.isEmpty()) {
             rewrite(table, overdue.get(0), now);
@@ -81,7 +81,7 @@ record RowExpiry(Duration retention) {
             Long micros = row.get(position, Long.class);
             return (micros == null ? undatedMs : Math.floorDiv(micros, 1000)) >= cutoffMs;
         };
-        table.expire(
+        table.removeRows(
                 metadata.currentSnapshot().snapshotId(),
                 List.of(file),
                 FileRewriter.write(table, schema, List.of(file), now, stays, () -> true).stream()

@@ -46,6 +46,13 @@ import org.jspecify.annotations.Nullable;
 record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergTable table) {
     private static final List<String> COLUMNS = List.of("kafka_partition", "kafka_offset", "kafka_key");
     private static final String HEADERS = "kafka_headers";
+
+    /**
+     * The last position of a table without data files. It sorts after {@link RowRemoval#START}, so that a new request
+     * still makes one pass, and before the position of any file that is added later.
+     */
+    private static final String END_OF_EMPTY_TABLE = "0";
+
     private static final String FOREIGN_FILES =
             "Another program has added delete files, partitions or another file format."
                     + " Rewrite the files with that program.";
@@ -75,7 +82,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         List<RowRemoval> all = new ArrayList<>(run.tables().removals(stored));
         all.replaceAll(request -> {
             if (wasRolledBack(metadata, request)) {
-                return save(request.at("", 0));
+                return save(request.at(RowRemoval.START, 0));
             }
             return request;
         });
@@ -84,24 +91,41 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         if (hasAdvanced) {
             return true;
         }
-        for (RowRemoval request : all) {
-            Optional<String> keeper = keeperOfSnapshots(metadata, request.snapshot());
-            if (request.isDone()
-                    && metadata.snapshots().stream().allMatch(each -> each.sequenceNumber() >= request.snapshot())) {
-                run.tables().removed(request);
-            } else if (keeper.isPresent() && !request.keyHash().isEmpty()) {
-                throw new TableException("Erased rows are still stored. " + keeper.get());
-            }
-        }
+        all.forEach(request -> deleteIfFinished(metadata, request));
         return false;
     }
 
+    /**
+     * Deletes a request once no snapshot can contain its rows. Fails if something keeps snapshots with erased rows from
+     * expiring. The rows of a restore's gap are not confidential, so they may stay in old snapshots.
+     */
+    private void deleteIfFinished(TableMetadata metadata, RowRemoval request) {
+        long clean = request.cleanSequenceNumber();
+        Optional<String> keeper = keeperOfSnapshots(metadata, clean);
+        if (request.isDone() && metadata.snapshots().stream().allMatch(each -> each.sequenceNumber() >= clean)) {
+            run.tables().removed(request);
+        } else if (keeper.isPresent() && request.isErasure()) {
+            throw new TableException("Erased rows are still stored. " + keeper.get());
+        }
+    }
+
+    /**
+     * Returns whether the table was rolled back past the request's progress. The history of the current snapshot then
+     * skips the request's clean snapshot, and has an older one. If the history does not reach back that far, the old
+     * snapshots have merely expired.
+     */
     private static boolean wasRolledBack(TableMetadata metadata, RowRemoval request) {
-        return Stream.ofNullable(metadata.currentSnapshot())
-                .flatMap(current -> SnapshotPositions.ancestors(metadata, current).stream())
-                .filter(ancestor -> ancestor.sequenceNumber() <= request.snapshot())
-                .limit(1)
-                .anyMatch(newest -> newest.sequenceNumber() < request.snapshot());
+        Snapshot current = metadata.currentSnapshot();
+        if (current == null) {
+            return false;
+        }
+        List<Snapshot> newestFirst = SnapshotPositions.ancestors(metadata, current);
+        for (Snapshot ancestor : newestFirst) {
+            if (ancestor.sequenceNumber() <= request.cleanSequenceNumber()) {
+                return ancestor.sequenceNumber() != request.cleanSequenceNumber();
+            }
+        }
+        return false;
     }
 
     /**
@@ -122,7 +146,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         CopyPosition position = table.position();
         TreeMap<String, DataFile> files = new TreeMap<>();
         IcebergTable.liveFiles(metadata, table.operations().io()).forEach(file -> files.put(positionOf(file), file));
-        String last = files.isEmpty() ? "0" : files.lastKey();
+        String last = files.isEmpty() ? END_OF_EMPTY_TABLE : files.lastKey();
         Optional<String> start = open.stream()
                 .filter(request -> request.cursor().compareTo(last) < 0 || hasAllRows(position, request))
                 .map(RowRemoval::cursor)
@@ -132,11 +156,13 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         }
         Pass pass = rewrite(metadata, files.tailMap(start.get(), false).values(), last, open);
         boolean isAtEnd = pass.cursor().equals(last);
-        long snapshot = commit(metadata, pass, isAtEnd);
+        long cleanSequenceNumber = commit(metadata, pass, isAtEnd);
+        // The pass has removed the rows of all open requests, so that a file is not rewritten once for each. But a
+        // request whose cursor is further back still has earlier files to process, so its cursor must stay.
         for (RowRemoval request : open) {
             if (request.cursor().equals(start.get())) {
                 boolean isDone = isAtEnd && hasAllRows(position, request);
-                save(request.at(isDone ? RowRemoval.DONE : pass.cursor(), snapshot));
+                save(request.at(isDone ? RowRemoval.DONE : pass.cursor(), cleanSequenceNumber));
             }
         }
         return true;
@@ -144,9 +170,9 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
 
     /** Returns whether all rows that the request removes have already been copied to the table. */
     private boolean hasAllRows(CopyPosition position, RowRemoval request) {
-        // A request without a key removes the rows in the offset gap of a restore. A gap has no records left to copy.
+        // The offset gap of a restore has no records left to copy.
         return !hasTopic
-                || request.keyHash().isEmpty()
+                || !request.isErasure()
                 || IntStream.range(0, request.ends().size())
                         .allMatch(i -> position.nextOffset(i) >= request.ends().get(i));
     }
@@ -198,7 +224,7 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
         // Commit at the end even if no file has changed. An older snapshot can still contain the rows, and the commit
         // lets it expire.
         if (metadata.currentSnapshot() != null && (isAtEnd || !pass.removed().isEmpty())) {
-            table.expire(metadata.currentSnapshot().snapshotId(), pass.removed(), pass.written());
+            table.removeRows(metadata.currentSnapshot().snapshotId(), pass.removed(), pass.written());
         }
         Snapshot clean = table.metadata().currentSnapshot();
         return clean == null ? 0 : clean.sequenceNumber();
@@ -238,13 +264,18 @@ record RowRemover(RunContext run, StoredTable stored, boolean hasTopic, IcebergT
     /** Returns all values of {@link RowRemoval#keyHash} that match a row with this key. */
     private static Stream<Bytes> hashesOf(@Nullable ByteBuffer key, Set<TopicId> salts) {
         if (key == null) {
-            return Stream.of(Bytes.EMPTY);
+            return Stream.of(RowRemoval.ALL_KEYS);
         }
         Bytes hash = Sha256.of(key.duplicate());
         return Stream.concat(
-                Stream.of(Bytes.EMPTY, hash), salts.stream().map(salt -> ErasureRecord.salted(salt, hash)));
+                Stream.of(RowRemoval.ALL_KEYS, hash), salts.stream().map(salt -> ErasureRecord.salted(salt, hash)));
     }
 
+    /**
+     * Returns the topic that a row came from. Only the header of queues counts, because only their dead-letter topics
+     * are shared by several source topics. If it is repeated, the last one counts, as it does for Kafka's clients. A
+     * row without it is not a dead letter of a queue, but was written directly to the table's own topic.
+     */
     private String originOf(StructLike row, Schema schema) {
         List<?> headers = row.get(TableSchema.positionOf(HEADERS, schema), List.class);
         return headers.stream()

@@ -226,7 +226,7 @@ class RowRemovalTest {
         lake.append(1, "no key");
         copy(1, "d2");
 
-        lake.log.tables().request(RowRemoval.of(topic().partition(1), Bytes.EMPTY, 1, 3));
+        lake.log.tables().request(RowRemoval.ofGap(topic().partition(1), 1, 3));
         run();
 
         assertThat(lake.copied()).containsExactly("0 0 a1", "0 1 b1", "0 2 c1", "1 0 a2", "1 3 d2");

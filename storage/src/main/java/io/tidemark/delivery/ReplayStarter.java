@@ -32,11 +32,16 @@ record ReplayStarter(
         SubscriptionStartOffsetLookup startFinder,
         TimeRangeService ranges,
         RuntimeEnvironment environment) {
-    private static final PageLimits ONE_OFFSET = new PageLimits(1, 1, _ -> Integer.MAX_VALUE, RequestDeadline.NONE);
+    /** A page with only the offset of one record. Every record counts as too large, so it comes without its content. */
+    private static final PageLimits ONE_OFFSET = new PageLimits(
+            /* maxRecords= */ 1, /* maxBytes= */ 1, /* sizeOf= */ _ -> Integer.MAX_VALUE, RequestDeadline.NONE);
 
     /**
-     * Starts a new replay in place of the last one, if that is replaceable. Otherwise the same request completes the
-     * start of the last one, and another request is refused.
+     * Starts a replay. A subscription has at most one, so the previous replay is deleted if it is replaceable. If it is
+     * not, a request for the same records counts as a retry, and completes a start that may have been interrupted. A
+     * request for other records is refused.
+     *
+     * @param isReplaceable whether the previous replay has finished, or the caller has asked to restart it
      */
     ResultOrError<Subscription> start(
             Topic topic, Subscription owner, Replay.Selection wanted, Predicate<Subscription> isReplaceable) {
@@ -71,21 +76,16 @@ record ReplayStarter(
         Map<Integer, SubscriptionCursor> cursors = new ConcurrentHashMap<>();
         creation.forEachPartition(topic, partition -> {
             long first = startFinder.find(topic, partition, wanted.fromMs());
-            long end = end(topic, partition, wanted);
+            long end = endOfRange(topic, partition, wanted);
             cursors.put(
                     partition,
-                    first < end
-                            ? SubscriptionCursor.first(replay, first).endingAt(end)
-                            : SubscriptionCursor.first(replay, 0));
+                    first < end ? SubscriptionCursor.first(replay, first).endingAt(end) : finishedCursor(replay));
         });
         if (last.isPresent() && running.isEmpty()) {
             store.delete(last.get());
         }
         return creation.complete(
-                        running,
-                        replay,
-                        topic,
-                        partition -> cursors.getOrDefault(partition, SubscriptionCursor.first(replay, 0)))
+                        running, replay, topic, partition -> cursors.getOrDefault(partition, finishedCursor(replay)))
                 .map(started -> {
                     // If the owner was changed concurrently, that change did not see the new replay. So apply it to the
                     // replay now.
@@ -97,12 +97,22 @@ record ReplayStarter(
     }
 
     /**
-     * Reads one page backwards. If that does not reach the range, the end of the log is right too, but slower.
+     * Returns the cursor for a partition without records in the range. It ends where it starts, so it sends nothing.
+     */
+    private static SubscriptionCursor finishedCursor(Subscription replay) {
+        return SubscriptionCursor.first(replay, 0).endingAt(0);
+    }
+
+    /**
+     * Returns the offset after the partition's last record in the time range, or 0 if it has none.
+     *
+     * <p>It reads one page backwards. If that read fails, or stops before it reaches the range, the result is the high
+     * watermark. That is safe, because the replay skips records outside the range. The replay only has more to read.
      *
      * <p>The end can lie above the last stable offset. An open transaction holds back all later records, also committed
      * ones, so the replay must wait for it.
      */
-    private long end(Topic topic, int partition, Replay.Selection wanted) {
+    private long endOfRange(Topic topic, int partition, Replay.Selection wanted) {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
                         topic.name(),

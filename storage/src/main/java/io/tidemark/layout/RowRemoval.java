@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
  * {@link TableItem}s, but a sort key outside their range. The sort key is derived from the rows to remove, so a
  * repeated or delayed request never overwrites a different one.
  *
- * @param keyHash the SHA-256 of the record key whose rows are removed. If it is empty, the rows of all keys are
- *     removed.
+ * @param keyHash the SHA-256 of the record key whose rows are removed. {@link #ALL_KEYS} removes the rows
+ *     whatever their key is.
  * @param salt the {@linkplain ErasureRecord#salted salt} of the hash, which is present if a restore has created the
  *     request. Release 0.12.0 would match no row with such a hash, so these requests have sort keys outside the range
  *     that it reads.
@@ -29,8 +29,9 @@ import java.util.stream.IntStream;
  * @param from the first offset to remove
  * @param ends for each partition, the end (exclusive) of the offsets to remove. An empty list means all offsets of all
  *     partitions.
- * @param cursor the position up to which the data files contain none of the rows; empty before the first file
- * @param snapshot the sequence number of the snapshot for which the cursor is valid
+ * @param cursor the position up to which the data files contain none of the rows; {@link #START} before the first file
+ * @param cleanSequenceNumber the sequence number of the Iceberg snapshot for which the cursor is valid. Older snapshots
+ *     can still contain the rows.
  */
 public record RowRemoval(
         TopicId topic,
@@ -40,7 +41,13 @@ public record RowRemoval(
         long from,
         List<Long> ends,
         String cursor,
-        long snapshot) {
+        long cleanSequenceNumber) {
+    /** The {@link #keyHash} of a request that removes the rows in the offset gap of a restore. */
+    public static final Bytes ALL_KEYS = Bytes.EMPTY;
+
+    /** The cursor of a request that has processed no file yet. It sorts before every file position. */
+    public static final String START = "";
+
     /**
      * The cursor of a request that has processed all files that can contain its offsets. It sorts after every file
      * position.
@@ -50,7 +57,12 @@ public record RowRemoval(
     /** Returns a request for the rows of one partition with offsets in {@code [from, end)}. */
     public static RowRemoval of(PartitionId id, Bytes keyHash, long from, long end) {
         return new RowRemoval(
-                id.topic(), keyHash, Optional.empty(), Optional.empty(), from, endsOf(id.partition(), end), "", 0);
+                id.topic(), keyHash, Optional.empty(), Optional.empty(), from, endsOf(id.partition(), end), START, 0);
+    }
+
+    /** Returns a request for all rows in the offset gap {@code [from, end)} that a restore has left. */
+    public static RowRemoval ofGap(PartitionId id, long from, long end) {
+        return of(id, ALL_KEYS, from, end);
     }
 
     /** Returns the {@link #ends} for a request that removes rows of only one partition. */
@@ -69,12 +81,17 @@ public record RowRemoval(
         return origin.filter(name -> !name.isEmpty());
     }
 
+    /** Returns whether the request erases a key. Otherwise it removes the rows in the offset gap of a restore. */
+    public boolean isErasure() {
+        return !keyHash.equals(ALL_KEYS);
+    }
+
     public boolean isDone() {
         return cursor.equals(DONE);
     }
 
-    public RowRemoval at(String newCursor, long newSnapshot) {
-        return new RowRemoval(topic, keyHash, salt, origin, from, ends, newCursor, newSnapshot);
+    public RowRemoval at(String newCursor, long newSequenceNumber) {
+        return new RowRemoval(topic, keyHash, salt, origin, from, ends, newCursor, newSequenceNumber);
     }
 
     public ItemKey key() {
@@ -95,7 +112,7 @@ public record RowRemoval(
         return item.set("from", ItemValue.of(from))
                 .set("ends", ItemValue.of(TableItem.text(ends)))
                 .set("cursor", ItemValue.of(cursor))
-                .set("snapshot", ItemValue.of(snapshot))
+                .set("snapshot", ItemValue.of(cleanSequenceNumber))
                 .build();
     }
 

@@ -42,7 +42,12 @@ public record SwapItem(
     private static final int REPLACED_BYTES = Long.BYTES + ObjectId.SIZE_BYTES;
 
     /** Replaces consecutive segments with one, which takes the key of the first. */
-    public record Swap(LogSegment result, List<Replaced> replaced) {}
+    public record Swap(LogSegment result, List<Replaced> replaced) {
+        /** Returns whether this swap combines several segments. Only a join does that, and it keeps all records. */
+        public boolean isJoin() {
+            return replaced.size() > 1;
+        }
+    }
 
     public record Replaced(long beginOffset, ObjectId object) {}
 
@@ -156,6 +161,11 @@ public record SwapItem(
         return new SwapItem(revision, swap, passes, settling, search, newer);
     }
 
+    /** Returns the item's key, which it has taken over from the {@link CompactionCursor} of earlier layouts. */
+    public static ItemKey key(PartitionId partition) {
+        return CompactionCursor.key(partition);
+    }
+
     public static boolean hasSwap(Item item) {
         return item.attribute(RESULT).isPresent();
     }
@@ -163,7 +173,7 @@ public record SwapItem(
     /** Returns the partition if this is its item {@code C}, and has a swap. */
     public static Optional<PartitionId> partitionOfSwap(ItemKey key, Item item) {
         return PartitionItemKeys.partitionOf(hasSwap(item) ? key.partitionKey() : "")
-                .filter(partition -> CompactionCursor.key(partition).equals(key));
+                .filter(partition -> key(partition).equals(key));
     }
 
     public boolean isStored() {
@@ -180,9 +190,7 @@ public record SwapItem(
     }
 
     public static SwapItem read(ItemStore items, PartitionId partition) {
-        return items.get(CompactionCursor.key(partition))
-                .map(item -> decode(partition, item))
-                .orElse(NONE);
+        return items.get(key(partition)).map(item -> decode(partition, item)).orElse(NONE);
     }
 
     /** Works like {@link #read}, but saves the request if the partition has never had a segment. */
@@ -193,8 +201,7 @@ public record SwapItem(
     /** Stores this item with a new revision, and returns it. Returns empty if the stored one has changed since it was read. */
     public Optional<SwapItem> write(ItemStore items, PartitionId partition, RandomGenerator random) {
         SwapItem next = withRevision(random.nextLong(1, Long.MAX_VALUE));
-        ConditionalWriteResult<Item> result =
-                items.put(CompactionCursor.key(partition), next.encode(), List.of(unchangedCondition()));
+        ConditionalWriteResult<Item> result = items.put(key(partition), next.encode(), List.of(unchangedCondition()));
         return result instanceof ConditionalWriteResult.Applied ? Optional.of(next) : Optional.empty();
     }
 
@@ -233,7 +240,7 @@ public record SwapItem(
 
     /** Also takes the {@link CompactionCursor} that earlier layouts store under this key. */
     public static SwapItem decode(PartitionId partition, Item item) {
-        ItemKey key = CompactionCursor.key(partition);
+        ItemKey key = key(partition);
         AttributeReader read =
                 ItemFormatVersion.read("compaction cursor of " + key.partitionKey(), item, ItemFormatVersion.SWAPS);
         if (read.version() < ItemFormatVersion.SWAPS) {

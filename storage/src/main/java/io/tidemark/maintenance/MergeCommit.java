@@ -30,15 +30,30 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
     }
 
     /**
-     * Stores the item of the segment. If another merge has stored a segment at this offset, returns that one.
+     * Stores the item of the segment.
      *
-     * <p>A join frees the keys of segments, so a late write could bring back records that compaction has removed. So
-     * only a reservation takes a free key. The segment replaces it if the head, read afterwards, still waits for this merge.
+     * <p>A put that only requires a free item key would allow this race:
+     *
+     * <ol>
+     *   <li>This process freezes, and another merge commits a segment at the same offset.
+     *   <li>Compaction removes records from that segment. A join then absorbs it, and deletes its item.
+     *   <li>This process stores its item under the free key, and readers find the removed records again.
+     * </ol>
+     *
+     * <p>So a free item key first gets a reservation, which readers skip. The segment replaces the reservation only if
+     * the head, read afterwards, shows that no merge has been committed at this offset.
+     *
+     * @return the segment to commit, which is that of another merge if it was stored first. Empty if there is nothing
+     *     to commit, because the head has moved on or is gone, or because the reservation was lost.
      */
     public Optional<LogSegment> storeAfterReservation(LogSegment written, RandomGenerator random) {
-        ObjectId id = ObjectId.create(Instant.ofEpochMilli(written.object().timeMs()), random);
-        LogSegment stored = put(LogSegment.reservation(written.beginOffset(), id), ItemFormatVersion.absentCondition())
-                .orElseThrow();
+        // No object has this id. Its random part tells this reservation from any other in a condition. Its time lets
+        // the sweep delete an abandoned reservation once the segment is too old to be committed.
+        ObjectId reservationToken =
+                ObjectId.create(Instant.ofEpochMilli(written.object().timeMs()), random);
+        LogSegment reservation = LogSegment.reservation(written.beginOffset(), reservationToken);
+        LogSegment stored =
+                put(reservation, ItemFormatVersion.absentCondition()).orElseThrow();
         if (!stored.isReservation()) {
             return Optional.of(stored);
         }
@@ -52,7 +67,7 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
         return put(written, stored.unchangedCondition()).filter(segment -> !segment.isReservation());
     }
 
-    /** Returns what the key has afterwards. */
+    /** Returns what is stored under the item key afterwards, whether or not the condition held. */
     private Optional<LogSegment> put(LogSegment segment, ItemCondition condition) {
         ItemKey key = LogSegment.key(partition, segment.beginOffset());
         return switch (items.put(key, segment.encode(), List.of(condition))) {
@@ -74,8 +89,10 @@ public record MergeCommit(ItemStore items, PartitionId partition) {
                 .set(PartitionHead.MERGED, ItemValue.of(segment.lastOffset() + 1));
         long savedBytes = segment.sizeBytes() - segment.storedBytes();
         if (savedBytes != 0) {
-            // An update cannot add to an attribute that may be absent. The condition keeps other merges out. If
-            // the number was corrected in between, the recount that follows each merge repairs it.
+            // SAVED is the number of bytes that compression saves. It is absent until the first compressed segment, and
+            // ItemUpdate can add only to an existing number, so the sum is computed here. The condition on MERGED keeps
+            // other merges out. This can overwrite a concurrent correction by retention or a recount, but the recount
+            // that follows each merge repairs that.
             update.set(PartitionHead.SAVED, ItemValue.of(before.savedBytes() + savedBytes));
         }
         return switch (new PartitionHeadStore(items).update(partition, update.build())) {

@@ -137,6 +137,9 @@ final class InMemoryPartitionIndex {
         return chunks.size();
     }
 
+    /**
+     * Returns whether lookups can use this instance: it has seen a head, and {@link #dropBelow} has not disabled it.
+     */
     boolean canAnswer() {
         return high >= 0 && firstOffset < Long.MAX_VALUE;
     }

@@ -2,7 +2,6 @@ package io.tidemark.partition;
 
 import io.tidemark.common.Bytes;
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.UnreadableItemException;
@@ -43,6 +42,8 @@ import java.util.function.Supplier;
  */
 public final class InMemoryTimeIndex extends ForwardingItemStore {
     private static final int HINT_FORMAT = 1;
+
+    /** Dropping the entries below this offset also disables the partition's index, which is then discarded. */
     private static final long ALL = Long.MAX_VALUE;
 
     private final MemoryBudget memory;
@@ -98,15 +99,29 @@ public final class InMemoryTimeIndex extends ForwardingItemStore {
 
     @Override
     public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-        // Every change of a segment is first committed in the partition's swap item. A join, which is the only swap
-        // that replaces several segments, keeps all records. Any other swap may remove some, so its entries are
-        // dropped.
-        SwapItem.partitionOfSwap(key, item).ifPresent(partition -> {
-            SwapItem.Swap swap = SwapItem.decode(partition, item).swap().orElseThrow();
-            long end = swap.replaced().size() > 1 ? 0 : swap.result().lastOffset() + 1;
-            change(partition, partitionIndex -> partitionIndex.dropBelow(end));
+        // Every change of a segment is first committed in the partition's swap item.
+        SwapItem.partitionOfSwap(key, item)
+                .ifPresent(partition -> beforeSwap(
+                        partition, SwapItem.decode(partition, item).swap().orElseThrow()));
+        return write(key, () -> super.put(key, item, conditions), partitionIndex -> {
+            // The put may replace a head that the index knows, and so invalidate all entries. An index that has seen no
+            // head has no entries, and must stay enabled, so that it can serve a new partition from its first record
+            // on.
+            if (partitionIndex.canAnswer()) {
+                partitionIndex.dropBelow(ALL);
+            }
         });
-        return write(key, () -> super.put(key, item, conditions), old -> old.dropBelow(old.canAnswer() ? ALL : 0));
+    }
+
+    /**
+     * Drops the entries of a segment that may lose records. All earlier entries are dropped too, because a partition's
+     * index tracks only one offset from which its entries are valid.
+     */
+    private void beforeSwap(PartitionId partition, SwapItem.Swap swap) {
+        if (!swap.isJoin()) {
+            long end = swap.result().lastOffset() + 1;
+            change(partition, partitionIndex -> partitionIndex.dropBelow(end));
+        }
     }
 
     @Override
@@ -135,7 +150,8 @@ public final class InMemoryTimeIndex extends ForwardingItemStore {
             });
             return result;
         } catch (StoreUnavailableException e) {
-            // After any other failure, the write counts as in flight forever, because it may still be applied.
+            // Only Effect.NONE proves that nothing was written. After any other failure, the write may still be
+            // applied, so it counts as in flight forever.
             if (e.effect() == StoreUnavailableException.Effect.NONE) {
                 change(partition, partitionIndex -> partitionIndex.openWrites--);
             }
@@ -219,7 +235,9 @@ public final class InMemoryTimeIndex extends ForwardingItemStore {
      * fingerprint for each partition, and ends with a CRC-32C.
      */
     public synchronized Bytes save() {
-        byte[] hint = new byte[Math.toIntExact(usedBytes + 8)];
+        // The heap estimate is an upper bound. Entries take less space when encoded, and the 256 bytes that are counted
+        // for each partition cover its id, fingerprint and offsets. That leaves the format number and the CRC.
+        byte[] hint = new byte[Math.toIntExact(usedBytes + 2 * Integer.BYTES)];
         ByteBuffer out = ByteBuffer.wrap(hint).putInt(HINT_FORMAT);
         partitions.forEach((partition, partitionIndex) -> {
             UUID topic = partition.topic().value();
@@ -258,7 +276,7 @@ public final class InMemoryTimeIndex extends ForwardingItemStore {
      */
     private long fingerprint(PartitionId partition) {
         Fingerprint fingerprint = new Fingerprint();
-        getAll(Set.of(PartitionHead.key(partition), CompactionCursor.key(partition)))
+        getAll(Set.of(PartitionHead.key(partition), SwapItem.key(partition)))
                 .forEach((key, item) -> fingerprint.add(List.of(new ItemWithKey(key, item))));
         return fingerprint.value();
     }

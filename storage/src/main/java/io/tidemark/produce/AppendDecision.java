@@ -125,14 +125,16 @@ sealed interface AppendDecision {
         if (condition.checkedUpTo() == seen.head().offsets().high()) {
             return decision;
         }
-        return seen.isNewerThan(batch.staleUntil()) ? Prerequisite.CHECKED_CONDITION : Prerequisite.NEWER_HEAD;
+        return batch.isFreshEnough(seen) ? Prerequisite.CHECKED_CONDITION : Prerequisite.NEWER_HEAD;
     }
 
     private static AppendDecision decideWithoutCondition(CachedHead seen, PendingBatch batch) {
+        // Clients' partitions have no leader. But each partition of an internal topic is written only by the server
+        // that coordinates its groups, which proves that with a leader token; see docs/internals/coordinators.md.
         boolean hasOtherLeader = batch.leaderToken().isPresent()
                 && !batch.leaderToken().equals(seen.head().fencing().leaderToken());
         if (hasOtherLeader) {
-            return seen.isNewerThan(batch.staleUntil()) ? new Reject(OTHER_LEADER) : Prerequisite.NEWER_HEAD;
+            return batch.isFreshEnough(seen) ? new Reject(OTHER_LEADER) : Prerequisite.NEWER_HEAD;
         }
         Optional<ProducerIdAndSequence> idAndSequence = batch.content().producer();
         if (idAndSequence.isEmpty()) {
@@ -147,7 +149,7 @@ sealed interface AppendDecision {
         return switch (judge(known, idAndSequence.get(), batch, head)) {
             case SequenceRules.Verdict.Next next -> {
                 AppendDecision decision = append(next, inHead, seen, batch);
-                yield decision == Prerequisite.FEWER_PRODUCERS && !seen.isNewerThan(batch.staleUntil())
+                yield decision == Prerequisite.FEWER_PRODUCERS && !batch.isFreshEnough(seen)
                         ? Prerequisite.NEWER_HEAD
                         : decision;
             }
@@ -170,7 +172,7 @@ sealed interface AppendDecision {
             Optional<ProducerState> inHead,
             CachedHead seen,
             PendingBatch batch) {
-        if (!seen.isNewerThan(batch.staleUntil())) {
+        if (!batch.isFreshEnough(seen)) {
             return Prerequisite.NEWER_HEAD;
         }
         Optional<SequenceRules.Verdict.Next> reuse = known.flatMap(state -> reuse(state, batch, seen.head()));
@@ -185,17 +187,26 @@ sealed interface AppendDecision {
             ProducerIdAndSequence idAndSequence,
             PendingBatch batch,
             PartitionHead head) {
+        // An HTTP request with an Idempotency-Key acts as a producer of one batch, with an id from a reserved range. If
+        // the partition knows that id, the request is a repetition.
         if (IdempotencyKey.isProducerId(idAndSequence.producerId()) && known.isPresent()) {
             return IdempotencyKey.judgeRepeated(
                     known.get(), idAndSequence, batch.content().recordCount());
         }
         boolean transactional = batch.content().transactional();
-        if (known.isEmpty() && transactional && batch.addsPartitions() && idAndSequence.baseSequence() != 0) {
+        // In version 2 of Kafka's transaction protocol (KIP-890), each transaction has a new epoch, and starts at
+        // sequence number 0. If the partition does not know the producer, any other number means that a batch is
+        // missing.
+        boolean mustStartAtZero = known.isEmpty() && transactional && batch.addsPartitions();
+        if (mustStartAtZero && idAndSequence.baseSequence() != 0) {
             return SequenceRules.gap(idAndSequence, 0);
         }
+        // Kafka's group coordinator gives all its transactional batches the sequence number 0. They would look like
+        // duplicates, so they get the expected number instead.
+        boolean isFromCoordinator = batch.leaderToken().isPresent();
         return TransactionalBatchRules.decide(
                 known,
-                batch.leaderToken().isPresent() ? SequenceRules.withNextSequence(known, idAndSequence) : idAndSequence,
+                isFromCoordinator ? SequenceRules.withNextSequence(known, idAndSequence) : idAndSequence,
                 batch.content().recordCount(),
                 transactional,
                 head.transactions().openOf(idAndSequence.producerId()).map(ProducerAndTransactionNumber::producer));
@@ -210,6 +221,7 @@ sealed interface AppendDecision {
      */
     private static Optional<SequenceRules.Verdict.Next> reuse(
             ProducerState known, PendingBatch batch, PartitionHead head) {
+        // Only the older transaction protocol keeps one epoch, and so one sequence, across transactions.
         if (!batch.content().transactional() || batch.addsPartitions()) {
             return Optional.empty();
         }
@@ -247,9 +259,13 @@ sealed interface AppendDecision {
             if (joined.isEmpty()) {
                 return Prerequisite.TRANSACTION;
             }
-            boolean isCurrent = seen.isNewerThan(batch.staleUntil());
-            if (!batch.mayJoin(joined.get(), begun.isPresent() || isCurrent)) {
-                return isCurrent ? new Reject(OTHER_TRANSACTION) : Prerequisite.NEWER_HEAD;
+            // A delayed batch must not join its producer's next transaction, so it is bound to the first one that is
+            // known to be current: one that the coordinator has just confirmed, or one that is open in a fresh head.
+            boolean isHeadFresh = batch.isFreshEnough(seen);
+            boolean isTransactionCurrent = begun.isPresent() || isHeadFresh;
+            boolean mayJoin = batch.tryBindTo(joined.get(), isTransactionCurrent);
+            if (!mayJoin) {
+                return isHeadFresh ? new Reject(OTHER_TRANSACTION) : Prerequisite.NEWER_HEAD;
             }
         }
         if (inHead.isEmpty() && head.producers().size() >= MAX_PRODUCERS) {

@@ -92,10 +92,17 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** The {@link IntervalWriter} of this process. */
     interface Server {
-        /** Returns a future that a write to an internal topic must wait for before it starts its own flush. */
+        /**
+         * Makes a write to an internal topic, such as an offset commit, obey {@code --max-early-flushes}. The write may
+         * start its own flush only when the future completes: once a scheduled flush has stored it, after a short
+         * timeout, or at once if there is no cap.
+         */
         CompletableFuture<?> hold(QueuedRequest request);
 
-        /** Reports a flush, unless it was forced by the memory limit or contains an HTTP request. Must not block. */
+        /**
+         * Reports a flush, so that {@link AvoidableWrites} can count what a cap on early flushes would save. No cap
+         * delays HTTP requests or a flush that the memory limit forces, so those are not reported. Must not block.
+         */
         void flushed(List<PendingBatch> batches);
     }
 
@@ -259,12 +266,17 @@ final class FlushQueue implements FlushSchedule.Queue {
      * {@link #flush}.
      */
     private synchronized boolean reserveUpload() {
-        if (isStarting || uploads >= maxUploads() || (gathering.containsAll(due) && waitingBytes < MAX_WAITING_BYTES)) {
+        if (isStarting || uploads >= maxUploads() || !hasFlushablePartition()) {
             return false;
         }
         isStarting = true;
         uploads++;
         return true;
+    }
+
+    /** A partition can be flushed if it is due and not gathering. At the memory limit, every partition can. */
+    private synchronized boolean hasFlushablePartition() {
+        return !gathering.containsAll(due) || waitingBytes >= MAX_WAITING_BYTES;
     }
 
     private synchronized int maxUploads() {
@@ -336,7 +348,7 @@ final class FlushQueue implements FlushSchedule.Queue {
         List<Entry> entries = partitions.stream().flatMap(List::stream).toList();
         if (entries.stream()
                 .map(Entry::request)
-                .allMatch(request -> request.threads().isPresent() || request.isInternal())) {
+                .allMatch(request -> request.isFromKafkaClient() || request.isInternal())) {
             writer.flushed(entries.stream().map(Entry::batch).toList());
         }
     }
@@ -359,6 +371,7 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     private void store(List<List<Entry>> partitions) {
         try {
+            // No other flush could start until this one had taken its batches. Now one can upload in parallel.
             startFlushIfDue();
             pipeline.checkAndStore(
                     partitions.stream().flatMap(List::stream).map(Entry::batch).toList());
@@ -391,8 +404,9 @@ final class FlushQueue implements FlushSchedule.Queue {
             startFlushIfDue();
         }
         if (mustRefuseWaitingBatch(partition)) {
-            // The client will soon retry its failed batch. If the batches behind it were still waiting at that point,
-            // the retry would queue behind them and fail too, again and again.
+            // A batch whose predecessor has failed must fail too, but only a flush rejects it, so flush now. The client
+            // will soon retry its failed batch. If the batches behind it were still waiting at that point, the retry
+            // would queue behind them and fail too, again and again.
             makeDue(partition);
             startFlushIfDue();
         }

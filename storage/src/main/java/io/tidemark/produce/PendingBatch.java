@@ -7,6 +7,7 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
@@ -28,7 +29,9 @@ final class PendingBatch {
     private final ValidatedBatch content;
     private final Client client;
 
+    /** A head that was requested up to this {@code PartitionHeadStore.nextLogicalTime} is too old for this batch. */
     private long staleUntil;
+
     private Optional<ProducerBatchOrderEnforcer.QueuePosition> queuePosition = Optional.empty();
     private Optional<BatchReference.InObject> reference = Optional.empty();
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
@@ -146,6 +149,10 @@ final class PendingBatch {
         return client.transactionalId();
     }
 
+    /**
+     * Returns whether the request itself adds its partitions to the transaction, as in version 2 of Kafka's transaction
+     * protocol (KIP-890). Older clients, such as KafkaJS, send AddPartitionsToTxn first.
+     */
     boolean addsPartitions() {
         return client.addsPartitions();
     }
@@ -163,14 +170,12 @@ final class PendingBatch {
     }
 
     /**
-     * Returns the moment when this batch arrived, or when the coordinator confirmed its transaction. The value comes
-     * from the counter {@code PartitionHeadStore.nextLogicalTime}, not from a clock.
-     *
-     * <p>A head that was requested before this moment may lack the producer's latest writes. Never use such a head to
-     * reject the batch or to report a duplicate.
+     * Returns whether the head was requested after this batch arrived, and after the coordinator confirmed its
+     * transaction, if it did. An older head may lack the producer's latest writes. Never use such a head to reject the
+     * batch or to report a duplicate.
      */
-    long staleUntil() {
-        return staleUntil;
+    boolean isFreshEnough(CachedHead head) {
+        return head.isNewerThan(staleUntil);
     }
 
     void arrived(long logicalTime, Optional<ProducerBatchOrderEnforcer.QueuePosition> newPosition) {
@@ -236,16 +241,16 @@ final class PendingBatch {
     }
 
     /**
-     * Returns whether this batch may become part of the given transaction.
+     * Binds this batch to the transaction, unless it is bound to another one. Returns whether the batch may join it.
      *
      * <p>A delayed batch must not join its producer's next transaction. The epoch cannot prevent that, because clients
-     * before Kafka 4.0 keep one epoch for many transactions. So the first call ties this batch to {@code transaction}.
+     * before Kafka 4.0 keep one epoch for many transactions. So the first call binds this batch to {@code transaction}.
      * Later calls return false for any other transaction.
      *
-     * @param isCurrent false if {@code transaction} comes from a head that may be stale. Then this call does not tie
+     * @param isCurrent false if {@code transaction} comes from a head that may be stale. Then this call does not bind
      *     the batch to the transaction, which may have ended before the batch arrived.
      */
-    boolean mayJoin(ProducerAndTransactionNumber transaction, boolean isCurrent) {
+    boolean tryBindTo(ProducerAndTransactionNumber transaction, boolean isCurrent) {
         if (firstSeenTransaction.isEmpty() && isCurrent) {
             firstSeenTransaction = Optional.of(transaction);
         }
@@ -257,7 +262,7 @@ final class PendingBatch {
      *
      * @param before the head, read before asking the coordinator
      * @param confirmedAt the logical time of the coordinator's response. Heads requested before then count as stale;
-     *     see {@link #staleUntil}.
+     *     see {@link #isFreshEnough}.
      */
     void transactionConfirmed(ProducerAndTransactionNumber transaction, PartitionHead before, long confirmedAt) {
         confirmed = Optional.of(new ConfirmedTransaction(

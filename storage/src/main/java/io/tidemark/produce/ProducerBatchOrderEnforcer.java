@@ -36,7 +36,7 @@ final class ProducerBatchOrderEnforcer {
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
-     * @param arrivalNumber when the request arrived; see {@link PendingBatch#staleUntil}
+     * @param arrivalNumber when the request arrived; see {@link PendingBatch#isFreshEnough}
      */
     synchronized void enter(List<PendingBatch> batches, Optional<Object> source, long arrivalNumber) {
         for (PendingBatch batch : batches) {

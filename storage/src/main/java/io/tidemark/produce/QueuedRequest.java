@@ -38,6 +38,11 @@ final class QueuedRequest {
         return threads;
     }
 
+    /** Returns whether a Kafka client sent the request. Only those requests have no thread that waits for them. */
+    boolean isFromKafkaClient() {
+        return threads.isPresent();
+    }
+
     /** Returns the valid batches. */
     List<PendingBatch> batches() {
         return batches;

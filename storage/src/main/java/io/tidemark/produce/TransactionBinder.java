@@ -29,7 +29,7 @@ final class TransactionBinder {
             if (batch.content().transactional() && !batch.addsPartitions()) {
                 allBound &= open.computeIfAbsent(batch.transactionKey(), _ -> openTransaction(batch))
                                 instanceof ResultOrError.Success<ProducerAndTransactionNumber> found
-                        && batch.mayJoin(found.value(), /* isCurrent= */ true);
+                        && batch.tryBindTo(found.value(), /* isCurrent= */ true);
             }
         }
         return allBound;

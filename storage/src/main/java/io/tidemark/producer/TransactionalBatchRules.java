@@ -10,7 +10,7 @@ import java.util.Optional;
  * batches must be transactional and have that transaction's epoch. Does no I/O.
  *
  * <p>Clients before Kafka 4.0 use one epoch for many transactions. This class cannot tell those transactions apart;
- * {@code PendingBatch.mayJoin} does that.
+ * {@code PendingBatch.tryBindTo} does that.
  *
  * <p>Kafka's implementation is {@code ProducerAppendInfo.appendDataBatch}.
  */

@@ -131,7 +131,8 @@ public final class TableAdmin {
             List<Long> own = live.map(Topic::id).equals(Optional.of(id)) ? ends : List.of();
             if (found.isPresent()) {
                 Bytes hash = Sha256.of(key.asByteBuffer());
-                registry.request(new RowRemoval(id, hash, Optional.empty(), Optional.of(origin), 0, own, "", 0));
+                registry.request(
+                        new RowRemoval(id, hash, Optional.empty(), Optional.of(origin), 0, own, RowRemoval.START, 0));
             }
             registry.recordErasure(name, id, key, origin, own);
         });

@@ -23,7 +23,8 @@ public record TopicConfigKey(
         EXPIRES_TOMBSTONES,
         HOLDS_FOR_TABLE,
         EXPIRES_ROWS,
-        OTHER
+        /** It has an effect, but is not a limit at which data is deleted. */
+        DELETES_NOTHING
     }
 
     public boolean isKnownToKafka() {

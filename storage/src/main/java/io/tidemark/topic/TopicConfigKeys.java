@@ -105,7 +105,7 @@ public final class TopicConfigKeys {
             TopicConfig.SEGMENT_COMPRESSION,
             new Choice(List.of(SegmentCompression.NONE.configValue(), SegmentCompression.ZSTD.configValue())),
             SegmentCompression.NONE.configValue(),
-            Effect.OTHER,
+            Effect.DELETES_NOTHING,
             Optional.of("How new segments are stored. Clients receive the same batches with either setting."));
     static final TopicConfigKey TABLE_ENABLE =
             ownFlag(TopicConfig.TABLE_ENABLE, "Copies the committed records into an Iceberg table.");
@@ -115,7 +115,7 @@ public final class TopicConfigKeys {
             TopicConfig.TABLE_COLUMNS,
             new Columns(),
             "",
-            Effect.OTHER,
+            Effect.DELETES_NOTHING,
             Optional.of("The Iceberg table's typed columns, such as id long, city string /to/city."));
     static final TopicConfigKey TABLE_MAX_HOLD_MS = define(
             TopicConfig.TABLE_MAX_HOLD_MS,
@@ -152,7 +152,7 @@ public final class TopicConfigKeys {
     }
 
     private static TopicConfigKey active(String name, ConfigType type, String defaultValue) {
-        return define(name, type, defaultValue, Effect.OTHER, Optional.empty());
+        return define(name, type, defaultValue, Effect.DELETES_NOTHING, Optional.empty());
     }
 
     private static TopicConfigKey limit(String name, WholeNumber type, String defaultValue, Effect effect) {
@@ -164,7 +164,7 @@ public final class TopicConfigKeys {
     }
 
     private static TopicConfigKey ownFlag(String name, String description) {
-        return define(name, new Flag(), "false", Effect.OTHER, Optional.of(description));
+        return define(name, new Flag(), "false", Effect.DELETES_NOTHING, Optional.of(description));
     }
 
     private static TopicConfigKey define(

@@ -26,7 +26,7 @@ public record ProblemData(
         String message,
         @Ref("ErrorName") Optional<String> errorName,
         Optional<String> field,
-        @OmitEmpty List<Need> needs,
+        @OmitEmpty List<RequiredConfirmation> needs,
         Optional<String> reason,
         Optional<String> value,
         @Ref("KafkaError") Optional<String> kafkaError,
@@ -40,7 +40,7 @@ public record ProblemData(
      *
      * @param reason A sentence to show to the user.
      */
-    public record Need(RiskyChange allow, String reason) {}
+    public record RequiredConfirmation(RiskyChange allow, String reason) {}
 
     /** Why one record of a batch is invalid. */
     public record RecordError(@Range(min = 0) int batchIndex, String message) {}

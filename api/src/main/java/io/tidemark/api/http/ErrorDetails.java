@@ -9,7 +9,7 @@ import java.util.Optional;
 public record ErrorDetails(
         Optional<ErrorName> name,
         Optional<String> field,
-        List<ProblemData.Need> needs,
+        List<ProblemData.RequiredConfirmation> needs,
         Optional<String> reason,
         Optional<String> value) {
     public static final ErrorDetails NONE =
@@ -23,7 +23,7 @@ public record ErrorDetails(
         return new ErrorDetails(Optional.of(name), Optional.of(field), List.of(), Optional.empty(), value);
     }
 
-    public static ErrorDetails ofNeeds(List<ProblemData.Need> needs) {
+    public static ErrorDetails ofNeeds(List<ProblemData.RequiredConfirmation> needs) {
         return new ErrorDetails(
                 Optional.of(ErrorName.CONSENT_NEEDED), Optional.empty(), needs, Optional.empty(), Optional.empty());
     }

@@ -3,7 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.ErrorDetails;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
-import io.tidemark.wire.ProblemData.Need;
+import io.tidemark.wire.ProblemData.RequiredConfirmation;
 import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.WireJson;
 import java.util.List;
@@ -27,13 +27,15 @@ public final class Confirmations {
     }
 
     /** Returns the error for a request that lacks these confirmations. */
-    public static HttpErrorException refusal(List<Need> unconfirmed) {
+    public static HttpErrorException refusal(List<RequiredConfirmation> unconfirmed) {
 
-        String message = unconfirmed.stream().map(Need::reason).collect(Collectors.joining(" ")) + " To confirm, add "
+        String message = unconfirmed.stream().map(RequiredConfirmation::reason).collect(Collectors.joining(" "))
+                + " To confirm, add "
                 + unconfirmed.stream()
-                        .map(need -> need.allow().word())
+                        .map(required -> required.allow().word())
                         .distinct()
-                        .collect(Collectors.joining(" and ")) + " to the list \"allow\".";
+                        .collect(Collectors.joining(" and "))
+                + " to the list \"allow\".";
         return new HttpErrorException(new HttpError(40002, message, ErrorDetails.ofNeeds(unconfirmed)));
     }
 }

@@ -56,7 +56,8 @@ public final class SeekReport {
                     ? "This seek skips 1 unprocessed record."
                     : String.format(
                             Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConfirmation);
-            throw Confirmations.refusal(List.of(new ProblemData.Need(RiskyChange.SKIP_RECORDS, reason)));
+            throw Confirmations.refusal(
+                    List.of(new ProblemData.RequiredConfirmation(RiskyChange.SKIP_RECORDS, reason)));
         }
         return effects.stream()
                 .map(effect -> new Move(

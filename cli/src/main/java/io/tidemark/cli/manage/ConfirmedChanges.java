@@ -61,7 +61,10 @@ final class ConfirmedChanges {
                 throw e;
             }
             e.body().needs().forEach(need -> reasons.add(need.reason()));
-            e.body().needs().stream().map(ProblemData.Need::allow).distinct().forEach(allowed::add);
+            e.body().needs().stream()
+                    .map(ProblemData.RequiredConfirmation::allow)
+                    .distinct()
+                    .forEach(allowed::add);
         }
         neededConfirmations.addAll(allowed);
         changes.add(() -> {

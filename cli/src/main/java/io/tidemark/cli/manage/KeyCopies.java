@@ -5,6 +5,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.manage.KeySearches.Found;
 import io.tidemark.common.Bytes;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.wire.Copies;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -46,7 +46,9 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
     record Copy(String name, Set<Integer> partitions, boolean hasTable, Set<String> origins) {}
 
     /**
-     * @param hasDeadLetterTopics whether a queue or a subscription may be writing a dead letter right now
+     * @param hasDeadLetterTopics whether the walk has seen a dead-letter topic; false if the topics could not be
+     *     listed. If true, the command pauses between the tombstones and its final walk, so that dead letters in flight
+     *     can arrive.
      * @param leftovers one message for each topic or table in which the key may remain
      */
     record Outcome(boolean hasDeadLetterTopics, List<String> leftovers) {}
@@ -57,6 +59,14 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
      * @param hasHidden whether there are more such topics, which the caller does not have permission to see
      */
     private record Candidates(List<String> withTable, List<String> withDeadLetters, boolean hasHidden) {}
+
+    /**
+     * What a dead-letter topic has of the key.
+     *
+     * @param originsByPartition where the records came from that no erasure request covers yet
+     * @param wasErased whether a partition has the tombstone of an erasure request for the key
+     */
+    private record KeyRecords(Map<Integer, Set<String>> originsByPartition, boolean wasErased) {}
 
     /**
      * Passes each copy to the action: first the topic itself, then its dead-letter topics, then their dead-letter
@@ -74,7 +84,7 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
                 candidates = listCandidates();
             } catch (CommandFailure e) {
                 failures.add("The key may remain in the Iceberg table and the dead letters. " + e.getMessage());
-                return new Outcome(false, failures);
+                return new Outcome(/* hasDeadLetterTopics= */ false, failures);
             }
             Consumer<Copy> guarded = copy -> attempt(copy.name(), failures, () -> action.accept(copy));
             if (visited.isEmpty()) {
@@ -135,43 +145,73 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         return failures;
     }
 
+    /** Works like {@link #partitionsToErase}, but turns a failure into a message in {@code leftovers}. */
+    private Optional<Set<Integer>> search(String name, Set<String> sources, List<String> leftovers) {
+        try {
+            return partitionsToErase(name, sources);
+        } catch (CommandFailure e) {
+            leftovers.add(leftoverIn(name, e));
+            return Optional.empty();
+        }
+    }
+
     /**
      * Searches a dead-letter topic for the key, and returns the partitions that have dead letters from the source
      * topics. Returns empty if the topic is not a copy.
      *
-     * <p>A topic without such dead letters still counts as a copy, with no partitions, if it belongs to a subscription
-     * of this topic, or if an earlier run has erased the key there. The reason is that its Iceberg table and its own
-     * dead letters can still contain the key.
+     * <p>A topic with no record of the key left to erase still counts as a copy, with no partitions, if it belongs to a
+     * subscription of this topic, or if an earlier run has erased the key there. The reason is that its Iceberg table
+     * and its own dead letters can still contain the key.
+     *
+     * @throws CommandFailure if erasing the dead letters would also erase records that came from elsewhere
      */
-    private Optional<Set<Integer>> search(String name, Set<String> sources, List<String> leftovers) {
+    private Optional<Set<Integer>> partitionsToErase(String name, Set<String> sources) {
+        KeyRecords found = findRecords(name);
+        Set<String> origins = new TreeSet<>();
+        found.originsByPartition().values().forEach(origins::addAll);
+        if (origins.isEmpty()) {
+            boolean isRelated = found.wasErased() || DeadLetterNames.descendsFrom(name, topic);
+            return isRelated ? Optional.of(Set.of()) : Optional.empty();
+        }
+        boolean mayHaveRecordsFromSources =
+                origins.contains(TOO_LARGE) || origins.stream().anyMatch(sources::contains);
+        if (!mayHaveRecordsFromSources) {
+            return Optional.empty();
+        }
+        // A record that names this very topic as its origin is a copy of another record in it, so it adds no source.
+        List<String> unrelated = origins.stream()
+                .filter(origin -> !sources.contains(origin) && !origin.equals(name))
+                .toList();
+        if (!unrelated.isEmpty()) {
+            throw new CommandFailure(
+                    "That topic also has records with this key from " + String.join(", ", unrelated) + ".");
+        }
+        return Optional.of(found.originsByPartition().keySet());
+    }
+
+    private KeyRecords findRecords(String name) {
         Map<Integer, Set<String>> origins = new TreeMap<>();
-        Set<String> others = new TreeSet<>();
-        AtomicBoolean isCopy = new AtomicBoolean();
-        attempt(name, leftovers, () -> {
-            new KeySearches(api, name, err).all(KeyCounts.exactly(key), record -> {
-                String origin =
-                        record.key().isEmpty() ? TOO_LARGE : record.origin().orElse("other writers");
-                if (record.hasValue() || record.origin().isPresent()) {
-                    origins.computeIfAbsent(record.partition(), _ -> new HashSet<>())
-                            .add(origin);
-                } else if (KeyCounts.hasErasureRequest(api, name, record.partition(), record.offset())) {
-                    origins.put(record.partition(), new HashSet<>());
-                }
-            });
-            origins.values().forEach(others::addAll);
-            boolean hasRecordsFromSources =
-                    others.contains(TOO_LARGE) || others.stream().anyMatch(sources::contains);
-            others.removeAll(sources);
-            others.remove(name);
-            if (hasRecordsFromSources && !others.isEmpty()) {
-                throw new CommandFailure(
-                        "That topic also has records with this key from " + String.join(", ", others) + ".");
+        Set<Integer> erasedPartitions = new HashSet<>();
+        new KeySearches(api, name, err).all(KeyCounts.exactly(key), record -> {
+            if (!isPlainTombstone(record)) {
+                origins.computeIfAbsent(record.partition(), _ -> new HashSet<>())
+                        .add(originOf(record));
+            } else if (KeyCounts.hasErasureRequest(api, name, record.partition(), record.offset())) {
+                // A partition's records arrive in offset order, so this erasure covers all that were seen so far.
+                origins.remove(record.partition());
+                erasedPartitions.add(record.partition());
             }
-            boolean isRelated = !origins.isEmpty() || DeadLetterNames.descendsFrom(name, topic);
-            origins.values().removeIf(Set::isEmpty);
-            isCopy.set(hasRecordsFromSources || (isRelated && origins.isEmpty()));
         });
-        return isCopy.get() ? Optional.of(origins.keySet()) : Optional.empty();
+        return new KeyRecords(origins, !erasedPartitions.isEmpty());
+    }
+
+    /** Returns whether the record is a tombstone that was written to its topic directly, not as a dead letter. */
+    private static boolean isPlainTombstone(Found record) {
+        return !record.hasValue() && record.origin().isEmpty();
+    }
+
+    private static String originOf(Found record) {
+        return record.isTooLarge() ? TOO_LARGE : record.origin().orElse("other writers");
     }
 
     /**
@@ -219,10 +259,14 @@ record KeyCopies(ApiClient api, String topic, Bytes key, PrintWriter err, UnaryO
         try {
             step.run();
         } catch (CommandFailure e) {
-            String location = name.equals(topic) ? "the table of " + name : name;
-            leftovers.add("The key may remain in " + location + ". " + e.getMessage()
-                    + " To erase all of the key's records there, run: " + commandFor.apply(name));
+            leftovers.add(leftoverIn(name, e));
         }
+    }
+
+    private String leftoverIn(String name, CommandFailure failure) {
+        String location = name.equals(topic) ? "the table of " + name : name;
+        return "The key may remain in " + location + ". " + failure.getMessage()
+                + " To erase all of the key's records there, run: " + commandFor.apply(name);
     }
 
     /** Sends an erasure request. Sending it twice does no harm, so it is retried without an idempotency key. */

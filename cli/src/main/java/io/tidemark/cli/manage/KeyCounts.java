@@ -159,7 +159,7 @@ final class KeyCounts {
     private boolean countNewKeys(ObjectNode query, Set<String> tooLarge) {
         Set<Bytes> known = Set.copyOf(keys.keySet());
         return searches.all(query, record -> {
-            if (record.key().isEmpty()) {
+            if (record.isTooLarge()) {
                 tooLarge.add(position(record));
             } else if (!known.contains(record.key().get())) {
                 count(record.key().get(), record);

@@ -52,6 +52,13 @@ final class KeySearches {
                                             .decode(header.path("value").asText("")))
                                     .utf8()));
         }
+
+        /**
+         * Returns whether the API has left out the record's key, value and headers, because it is too large for HTTP.
+         */
+        boolean isTooLarge() {
+            return key.isEmpty();
+        }
     }
 
     KeySearches(ApiClient api, String topic, PrintWriter err) {

@@ -82,10 +82,12 @@ import java.util.stream.Stream;
  * table is then {@linkplain #follow made the continuation} of the old one, adopts the bucket, and is put back into
  * service. After a crash at any point, a second run completes the first.
  *
- * <p>If the old log is gone, it is unknown which offsets it has used. The partition then <i>jumps</i>: its next offset
- * is the number of microseconds since 2026. No partition takes a million records a second forever, so that offset is
- * unused. Schema ids and producer ids jump in the same way. A jump by a fixed distance would give two restores of one
- * backup the same numbers.
+ * <p>The old log can be current, gone, or present but of little use: a data directory can hold an outdated copy of the
+ * log, or an unrelated one ({@link ReplacedLog.Kind}). Only a current log knows which offsets were used. Without one, a
+ * partition <i>jumps</i>: its next offset is the number of microseconds since 2026. No partition takes a million
+ * records a second forever, so that offset is unused. A jump by a fixed distance would give two restores of one backup
+ * the same numbers. Schema ids jump in the same way if all partitions do. Producer ids always jump, because they have
+ * 64 bits and nobody needs them to be consecutive.
  */
 public final class Cutover {
     static final int ITEMS_PER_QUERY = 1_000;
@@ -104,12 +106,14 @@ public final class Cutover {
      *
      * @param dropped how many offsets of the old log the restore has dropped, including those of markers and compacted
      *     records; empty if that is unknown
+     * @param usersMatchOldLog whether the users, ACLs and quotas are now those of the old log, which includes the case
+     *     that neither log has any. If false, they are those of the backup.
      */
     public record Outcome(
             Optional<Long> dropped,
             List<String> droppedTopics,
             int jumpedPartitions,
-            boolean hasOldUsers,
+            boolean usersMatchOldLog,
             ErasurePlan erasures,
             CarriedOffsets groupOffsets) {}
 
@@ -218,7 +222,9 @@ public final class Cutover {
             // short, and a corrupt batch is found before the downtime begins.
             mergeAll();
             erasures.search(planErasures(owner));
-            old.ifPresent(other -> other.close(name));
+            // Retiring blocks only the writes that depend on existing items. The old table still has clients and
+            // scheduled maintenance, so first keep them from starting new work, such as creating a topic.
+            old.ifPresent(other -> other.preventNewWork(name));
             old.ifPresent(other -> other.retire(name));
             // A table that was never used must stay empty. Otherwise it could no longer be the target of a copy.
             if (StoreLayout.hasTopics(items) || TableIdItem.read(items).isPresent()) {
@@ -231,6 +237,7 @@ public final class Cutover {
         return outcome;
     }
 
+    /** A gap can only follow a partition's last segment, so all batches must be in segments before it is added. */
     private void mergeAll() {
         publicTopics(items).forEach(topic -> gaps.mergeAll(topic, partitionsOf(topic, List.of(items))));
     }
@@ -246,42 +253,75 @@ public final class Cutover {
         mergeAll();
         List<ErasureRepeater.Search> erased = erasures.search(plan);
         List<Topic> topics = publicTopics(items);
+        int jumped = leaveGaps(topics, old);
+        // The abort markers and the tombstones must lie above the gaps.
+        endTransactions();
+        erasures.repeat(plan, erased, old);
+        int partitions = topics.stream().mapToInt(Topic::partitionCount).sum();
+        preventReuseOfSchemaIds(old, /* allPartitionsJumped= */ jumped == partitions);
+        skipProducerIds(old);
+        boolean usersMatchOldLog = carryUsers(old);
+        CarriedOffsets carried = carryGroupOffsets(old, replaced);
+        markAsInService();
+        return new Outcome(old.countDropped(items), old.droppedTopics(items), jumped, usersMatchOldLog, plan, carried);
+    }
+
+    /**
+     * Copies the old log's newer schemas, and makes the ids jump if that may not be enough.
+     *
+     * @param allPartitionsJumped true if the old log is not current, but also if it has none of the backup's
+     *     partitions, or the backup has no topics. No partition then confirms that the old log continues the backup, so
+     *     it may not know every id that was used. A needless jump does no harm.
+     */
+    private void preventReuseOfSchemaIds(ReplacedLog old, boolean allPartitionsJumped) {
+        old.itemsIfCurrent().ifPresent(this::takeSchemas);
+        if (allPartitionsJumped) {
+            skipSchemaIds();
+        }
+    }
+
+    /**
+     * Takes over the old log's users, ACLs and quotas if it is current. Returns whether both logs now have the same.
+     */
+    private boolean carryUsers(ReplacedLog old) {
+        Optional<ItemStore> current = old.itemsIfCurrent();
+        if (current.isEmpty()) {
+            return false;
+        }
+        if (hasEverHadUsers(current.get())) {
+            takeUsers(current.get());
+            return true;
+        }
+        // The old log has never had a user, so it has deleted none, and any users of the backup can stay.
+        return !hasEverHadUsers(items);
+    }
+
+    /** The first user, ACL or quota creates the version item, which stays even if all of them are deleted. */
+    private static boolean hasEverHadUsers(ItemStore log) {
+        return log.get(AccessVersion.key()).isPresent();
+    }
+
+    private CarriedOffsets carryGroupOffsets(ReplacedLog old, Optional<Replaced> replaced) {
+        if (old.itemsIfCurrent().isEmpty()) {
+            return CarriedOffsets.UNKNOWN;
+        }
+        Replaced stores = replaced.orElseThrow();
+        return groupOffsets.carryFrom(LogRepair.Stores.of(stores.objects(), stores.items(), environment));
+    }
+
+    /** Leaves the gaps in all these topics, and returns how many partitions had to jump. */
+    private int leaveGaps(List<Topic> topics, ReplacedLog old) {
         int jumped = 0;
         for (Topic topic : topics) {
             jumped += leaveGaps(topic, old);
         }
-        // The abort markers and the tombstones must lie above the gaps.
-        endTransactions();
-        erasures.repeat(plan, erased, old);
-        old.current().ifPresent(this::takeSchemas);
-        if (jumped == topics.stream().mapToInt(Topic::partitionCount).sum()) {
-            skipSchemaIds();
-        }
-        skipProducerIds(old);
-        old.current().filter(Cutover::hasUsers).ifPresent(this::takeUsers);
-        CarriedOffsets carried = CarriedOffsets.UNKNOWN;
-        if (old.current().isPresent()) {
-            Replaced stores = replaced.orElseThrow();
-            carried = groupOffsets.carryFrom(LogRepair.Stores.of(stores.objects(), stores.items(), environment));
-        }
-        markAsInService();
-        return new Outcome(
-                old.countDropped(items),
-                old.droppedTopics(items),
-                jumped,
-                old.current().filter(log -> hasUsers(log) == hasUsers(items)).isPresent(),
-                plan,
-                carried);
-    }
-
-    private static boolean hasUsers(ItemStore log) {
-        return log.get(AccessVersion.key()).isPresent();
+        return jumped;
     }
 
     /**
-     * Moves the end of each partition above all offsets that the old log has used. Returns how many partitions had to
-     * jump because their old end is unknown. A partition that exists only in the old log gets a head too, because the
-     * topic may later grow to include it again.
+     * Moves the end of each partition above all offsets that the old log has used, and requests the removal of the
+     * Iceberg rows of the dropped offsets. Returns how many partitions had to jump because their old end is unknown. A
+     * partition that exists only in the old log gets a head too, because the topic may later grow to include it again.
      */
     private int leaveGaps(Topic topic, ReplacedLog old) {
         List<PartitionId> partitions = partitionsOf(
@@ -292,26 +332,35 @@ public final class Cutover {
                         PartitionHead.key(added),
                         PartitionHead.empty(0).encode(),
                         List.of(ItemFormatVersion.absentCondition())));
+        // An outdated log does not know where a partition ended, but a jump must still pass the offsets that it has.
         Map<PartitionId, PartitionHead> oldHeads = old.items()
                 .map(log -> new PartitionHeadStore(log).readAll(partitions))
                 .orElse(Map.of());
-        Predicate<PartitionId> jumps = partition -> old.current().isEmpty() || !oldHeads.containsKey(partition);
+        Predicate<PartitionId> jumps = partition -> old.itemsIfCurrent().isEmpty() || !oldHeads.containsKey(partition);
         Map<PartitionId, PartitionHead> heads = new PartitionHeadStore(items).readAll(partitions);
-        boolean hasRows = items.get(TableItem.key(topic.name())).isPresent();
+        boolean hasIcebergTable = items.get(TableItem.key(topic.name())).isPresent();
         new ParallelLoop(environment.executor(), AT_ONCE).forEach(List.copyOf(heads.keySet()), partition -> {
             PartitionHead.Offsets own =
                     Objects.requireNonNull(heads.get(partition)).offsets();
             PartitionHead.Offsets used =
                     oldHeads.getOrDefault(partition, PartitionHead.empty(0)).offsets();
             long end = jumps.test(partition) ? endOfJump(Math.max(own.high(), used.high())) : endOfGap(own, used);
-            for (Range gap : gaps.dropUpTo(partition, end).ranges()) {
-                if (hasRows && !used.dropped().ranges().contains(gap)) {
-                    RowRemoval rows = RowRemoval.of(partition, Bytes.EMPTY, gap.from(), gap.to());
-                    items.put(rows.key(), rows.encode(), List.of(ItemFormatVersion.absentCondition()));
-                }
+            DroppedOffsets allGaps = gaps.dropUpTo(partition, end);
+            if (hasIcebergTable) {
+                requestRowRemovals(partition, allGaps, used.dropped());
             }
         });
         return (int) topic.partitions().stream().filter(jumps).count();
+    }
+
+    /** Skips the gaps that the old log has too, because the restore that left them has made the request already. */
+    private void requestRowRemovals(PartitionId partition, DroppedOffsets allGaps, DroppedOffsets gapsOfOldLog) {
+        for (Range gap : allGaps.ranges()) {
+            if (!gapsOfOldLog.ranges().contains(gap)) {
+                RowRemoval rows = RowRemoval.ofGap(partition, gap.from(), gap.to());
+                items.put(rows.key(), rows.encode(), List.of(ItemFormatVersion.absentCondition()));
+            }
+        }
     }
 
     /**
@@ -331,7 +380,7 @@ public final class Cutover {
     }
 
     private void skipProducerIds(ReplacedLog old) {
-        long next = Stream.concat(Stream.of(items), old.current().stream())
+        long next = Stream.concat(Stream.of(items), old.itemsIfCurrent().stream())
                 .flatMap(log -> log.get(ProducerIdBlock.key()).stream())
                 .map(item -> ProducerIdBlock.decode(item).end())
                 .reduce(since2026(ChronoUnit.MICROS), Math::max);

@@ -65,7 +65,7 @@ record ErasedRows(StoredTable table, List<PartitionId> partitions, Map<Partition
                 Optional.of(origin),
                 0,
                 ends,
-                "",
+                RowRemoval.START,
                 0);
     }
 

@@ -40,14 +40,14 @@ public record ErasurePlan(
         Set<ErasureRecord> known = Set.copyOf(recordsOf(restored));
         List<ErasureRecord> missing =
                 records.stream().filter(record -> !known.contains(record)).toList();
-        SortedSet<TopicName> unrecorded = replaced.current()
+        SortedSet<TopicName> unrecorded = replaced.itemsIfCurrent()
                 .map(log -> new UnrecordedErasures(restored, log).topics(records))
                 .orElseGet(TreeSet::new);
         boolean hasData = StoreLayout.hasTopics(restored) || !tablesOf(restored).isEmpty();
         return new ErasurePlan(
                 missing,
                 countKeys(restored, missing),
-                hasData && replaced.current().isEmpty(),
+                hasData && replaced.itemsIfCurrent().isEmpty(),
                 hasData && ReplacedLog.lastInService(restored).isBefore(now.minus(ErasureRecord.RETENTION)),
                 unrecorded);
     }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * The log that a restored log replaces, and whether it can tell what has happened since the backup.
  *
- * @param items empty if it is gone
+ * @param items its items, even if it is outdated or unrelated; empty only if it is gone
  */
 public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
     public enum Kind {
@@ -125,7 +125,7 @@ public record ReplacedLog(Kind kind, Optional<ItemStore> items) {
     }
 
     /** Returns the items if they show what has happened since the backup. */
-    Optional<ItemStore> current() {
+    Optional<ItemStore> itemsIfCurrent() {
         return kind == Kind.CURRENT ? items : Optional.empty();
     }
 

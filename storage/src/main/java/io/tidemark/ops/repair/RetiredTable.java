@@ -65,7 +65,7 @@ final class RetiredTable extends ForwardingItemStore {
      * Prevents new topics, the start of servers, and maintenance. It does so by storing the marker of an
      * {@link UnfinishedCopy}.
      */
-    void close(String successor) {
+    void preventNewWork(String successor) {
         Map<String, ItemValue> mark = Map.of(
                 VERSION.attribute(),
                 ItemValue.of(ADDED + ItemFormatVersion.CURRENT),

@@ -79,8 +79,7 @@ record UnrecordedErasures(ItemStore restored, ItemStore replaced) {
     private boolean hasUnrecordedRequest(TopicId table, Set<Bytes> recorded) {
         ItemRangeQuery requests = RowRemoval.range(table, Cutover.ITEMS_PER_QUERY);
         return Cutover.readSound(replaced, requests, (_, item) -> RowRemoval.decode(table, item)).stream()
-                .filter(request ->
-                        request.salt().isEmpty() && !request.keyHash().isEmpty())
+                .filter(request -> request.salt().isEmpty() && request.isErasure())
                 .filter(request -> !recorded.contains(ErasureRecord.salted(table, request.keyHash())))
                 .anyMatch(request -> restored.get(request.key()).isEmpty());
     }
