@@ -107,7 +107,7 @@ final class ConsumerGroupHttpIT {
                                     "/consumer-groups/shop/offsets:reset",
                                     future.formatted(0).replace("\"skip_records\"", ""))
                             .body())
-                    .contains("CONSENT_NEEDED", "skips 6 records");
+                    .contains("CONSENT_NEEDED", "skips 6 unprocessed records");
             JsonNode atTheEnd = api.post("/consumer-groups/shop/offsets:reset", future.formatted(0))
                     .json();
             assertThat(atTheEnd.at("/data/0/offset").asInt()).isEqualTo(10);

@@ -60,7 +60,7 @@ abstract class ConfirmationTest {
         retention.bytes=500000000                 | retention.bytes=1234567    | from 500 MB to 1,234,567 bytes can
         retention.ms=129600000                    | retention.ms=0             | from 1 day 12 hours to 0 can
         cleanup.policy=compact retention.ms=60000 | cleanup.policy=delete      | beyond 1 minute (retention.ms).
-        min.compaction.lag.ms=7200000             | cleanup.policy=compact     | its key, after 2 hours (
+        min.compaction.lag.ms=7200000             | cleanup.policy=compact     | each key, after 2 hours (
         """)
     void reasonHasValuesWithUnits(String before, String change, String reason) {
         write();

@@ -128,7 +128,7 @@ abstract class FindRecordsTest {
                 .asText();
 
         assertThat(read("{'exact_key':'o-17'}").text()).contains("exact_key is not valid base64");
-        assertThat(read("{'exact_key':'A".repeat(24_000) + "'}").text()).contains("can have at most 16384 bytes");
+        assertThat(read("{'exact_key':'" + "A".repeat(24_000) + "'}").text()).contains("can have at most 16384 bytes");
         assertThat(read("{'exact_key':'dGVh','page_token':'" + token + "'}").status())
                 .isEqualTo(400);
     }
@@ -222,7 +222,7 @@ abstract class FindRecordsTest {
     void conditionsThatWouldMakeHugePatternsAreRefused() {
         assertThat(read("{'where':'" + "a>1 and a<9 and ".repeat(200) + "b=1'}").text())
                 .contains("too many conditions");
-        assertThat(read("{'where':'a=x".repeat(5_000) + "'}").text()).contains("can have at most 4096 characters");
+        assertThat(read("{'where':'a=" + "x".repeat(5_000) + "'}").text()).contains("can have at most 4096 characters");
     }
 
     @Test

@@ -83,13 +83,13 @@ class ConnectionOptionsIT {
 
             assertThatThrownBy(() -> new ConnectionOptions()
                             .connect(Map.of("TIDEMARK_URL", "https://tidemark.test", "HTTPS_PROXY", url(proxy))))
-                    .hasMessageContaining("The proxy has refused the login");
+                    .hasMessageContaining("The proxy rejected the credentials");
             assertThat(request.join()).startsWith("CONNECT tidemark.test:443");
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"-10, '', Set it.", "60, '', Set it.", "0, '', CLUSTER_ID.", "60, a.b.c, CLUSTER_ID."})
+    @CsvSource({"-10, '', Correct the system time.", "60, '', Correct the system time.", "0, '', CLUSTER_ID.", "60, a.b.c, CLUSTER_ID."})
     void forbiddenWithAFarDateNamesOnlyTheClock(int minutes, String token, String end) throws IOException {
         try (ServerSocket gateway = listen()) {
             String date = DateUtils.formatStandardDate(Instant.now().plusSeconds(60L * minutes));

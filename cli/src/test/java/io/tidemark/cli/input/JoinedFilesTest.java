@@ -63,7 +63,7 @@ class JoinedFilesTest {
     @ValueSource(strings = {"id,time\n", "time,id,note\n", "sent,number\n", ROW})
     void markedPartWithAnotherFirstRowIsRefusedAlsoWithSkipBad(String row) {
         assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + MARK + row + ROW, "--time=now --skip-bad"))
-                .hasMessageStartingWith("line 3: another file")
+                .hasMessageStartingWith("line 3: a byte order mark shows that another file begins here")
                 .hasMessageContaining("Split the file before this line");
     }
 
@@ -87,7 +87,7 @@ class JoinedFilesTest {
     @ValueSource(strings = {"id,time\n", "time,id,note\n", "1,2024-03-09T08:15:00Z\n"})
     void markedRowWithoutATimeInItsColumnIsRefused(String row) {
         assertThatThrownBy(() -> records("a.csv", "time,id\n" + ROW + MARK + row + ROW, "--skip-bad"))
-                .hasMessageStartingWith("line 3: another file");
+                .hasMessageStartingWith("line 3: a byte order mark shows that another file begins here");
     }
 
     @Test

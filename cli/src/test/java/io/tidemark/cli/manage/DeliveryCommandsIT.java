@@ -90,7 +90,7 @@ final class DeliveryCommandsIT {
 
         CommandResult refused = result(seek + "2026-05-22");
         assertThat(refused.status()).isOne();
-        assertThat(refused.err()).contains("2 records", "Nothing was changed", "--yes");
+        assertThat(refused.err()).contains("2 unprocessed records", "Nothing was changed", "--yes");
         CommandResult dry = run(seek + "2026-05-22 --dry-run");
         assertThat(dry.err()).contains("The " + noun + " would skip 2 records and read 0 records again.");
         assertThat(run(seek + "2026-05-22 --yes").out())

@@ -89,9 +89,9 @@ final class EraseCommandIT {
         run("", "write TOPIC back -k k -p 1");
 
         assertThat(run("y\n", "erase TOPIC -k k").err())
-                .contains("already have a tombstone: [0].", "Erase 3 records", "each of these partitions: [1].");
+                .contains("already have a tombstone for the key: [0].", "Erase 3 records", "each of these partitions: [1].");
         assertThat(run("", "erase TOPIC -k k").err())
-                .contains("already have a tombstone: [0, 1].", "gone by")
+                .contains("already have a tombstone for the key: [0, 1].", "gone by")
                 .doesNotContain("Wrote");
         assertThat(run("", "read TOPIC --format value").out()).hasLineCount(6);
     }
@@ -297,7 +297,7 @@ final class EraseCommandIT {
                             "each of these partitions: [0, 2].",
                             "values will be gone by");
             assertThat(run("", "erase TOPIC -k k").err())
-                    .contains("already have a tombstone: [0, 2].")
+                    .contains("already have a tombstone for the key: [0, 2].")
                     .doesNotContain("Wrote");
             assertThat(run("", "topics describe TOPIC").out()).contains("\"erasing\":1,\"tombstones\":0");
             log.runDue(new FaultInjector());
