@@ -15,6 +15,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigKey;
 import io.tidemark.topic.TopicConfigKeys;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.ProblemData.RequiredConfirmation;
 import io.tidemark.wire.RiskyChange;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ record TopicChangeJudge(
         boolean deletesRows = false;
         for (TopicConfigKey key : TopicConfigKeys.all()) {
             Optional<RequiredConfirmation> required = confirmationFor(key, after);
-            if (required.isPresent() && !allowed.contains(required.get().allow())) {
+            if (required.isPresent() && allowed.stream().noneMatch(required.get().allow()::is)) {
                 unconfirmed.add(required.get());
                 deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
             }
@@ -65,7 +66,7 @@ record TopicChangeJudge(
                     ErrorDetails.of(ErrorName.COMPACTED_TOPIC_HAS_RECORDS)));
         }
         throw Confirmations.refusal(List.of(new RequiredConfirmation(
-                RiskyChange.MORE_PARTITIONS,
+                OpenEnum.of(RiskyChange.MORE_PARTITIONS),
                 "Increasing the partitions from " + topic.partitionCount() + " to " + count
                         + " cannot be undone, and moves keys to other partitions."
                         + " A consumer that is behind can then receive a key's newer records before its older ones.")));
@@ -145,7 +146,7 @@ record TopicChangeJudge(
 
     private RequiredConfirmation confirmationOfLoss(RiskyChange risk, String cause, TopicConfig after, String loss) {
         return new RequiredConfirmation(
-                risk,
+                OpenEnum.of(risk),
                 "Changing " + cause + " from " + inWords(topic.config(), cause) + " to " + inWords(after, cause)
                         + " can delete " + loss + ".");
     }

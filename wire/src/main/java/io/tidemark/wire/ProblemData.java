@@ -40,7 +40,7 @@ public record ProblemData(
      *
      * @param reason A sentence to show to the user.
      */
-    public record RequiredConfirmation(RiskyChange allow, String reason) {}
+    public record RequiredConfirmation(OpenEnum<RiskyChange> allow, String reason) {}
 
     /** Why one record of a batch is invalid. */
     public record RecordError(@Range(min = 0) int batchIndex, String message) {}
@@ -54,9 +54,8 @@ public record ProblemData(
             .orElseThrow();
 
     /** Returns the error in a response or in the report of a written record, or {@link #NONE}. */
-    public static ProblemData in(
-            JsonNode body) { // In the report of a written record, this field is an object that describes the record's
-        // value.
+    public static ProblemData in(JsonNode body) {
+        // In the report of a written record, the field "value" is an object that describes the record's value.
         JsonNode fields =
                 body.path("value").isObject() ? body.<ObjectNode>deepCopy().without("value") : body;
         return WireJson.read(fields, ProblemData.class)

@@ -19,7 +19,7 @@ public record QueueFunctionData(
         int concurrency,
         int batchSize,
         boolean decode,
-        State state,
+        OpenEnum<State> state,
         boolean isCalling,
         @Nullable String lastError,
         @Schema("format: date-time") @Nullable String lastErrorTime,

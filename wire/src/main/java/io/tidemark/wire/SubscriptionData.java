@@ -38,7 +38,7 @@ public record SubscriptionData(
         List<JsonNode> filters,
 
         Optional<Replay> replay,
-        SubscriptionState state,
+        OpenEnum<SubscriptionState> state,
         Optional<String> reason,
         Optional<Long> pendingDeadLetters,
         Optional<Redrive> redrive,
@@ -61,8 +61,9 @@ public record SubscriptionData(
             String subscriptionName,
             long mark,
             long handled,
-            long uncompared,
-            long heldBack,
+            // These two are boxed so that the CLI shows null, instead of 0, for an API that is too old to report them.
+            Long uncompared,
+            Long heldBack,
             long from,
             @Nullable Long to,
             String conditions) {}
@@ -74,5 +75,5 @@ public record SubscriptionData(
      * @param failedAgain The number of dead letters that failed again, across all redrives.
      * @param lastError Why the last invocation failed. Empty if it succeeded, or if the redrive is DONE.
      */
-    public record Redrive(SubscriptionState state, long lag, long failedAgain, String lastError) {}
+    public record Redrive(OpenEnum<SubscriptionState> state, long lag, long failedAgain, String lastError) {}
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record SubscriptionProgress(
         @PartitionId int partitionId,
-        SubscriptionState state,
+        OpenEnum<SubscriptionState> state,
         long nextOffset,
         long lag,
         long lagSeconds,

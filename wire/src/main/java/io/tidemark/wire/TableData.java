@@ -29,7 +29,7 @@ public record TableData(
         String clusterId,
         String topicName,
         String tableName,
-        State state,
+        OpenEnum<State> state,
         @Nullable String metadataLocation,
         @Nullable Long lag,
         long missedOffsets,

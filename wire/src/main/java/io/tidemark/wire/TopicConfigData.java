@@ -20,10 +20,10 @@ public record TopicConfigData(
         boolean isDefault,
         @Schema("const: false") boolean isReadOnly,
         @Schema("const: false") boolean isSensitive,
-        ConfigSource source,
+        OpenEnum<ConfigSource> source,
         boolean hasEffect,
         @Schema("minItems: 1") List<Synonym> synonyms)
         implements Resource {
     /** The value from one source. */
-    public record Synonym(String name, String value, ConfigSource source) {}
+    public record Synonym(String name, String value, OpenEnum<ConfigSource> source) {}
 }

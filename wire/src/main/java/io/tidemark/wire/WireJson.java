@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the records of this package to and from JSON trees. Jackson's data binding could do the same, but setting it
- * up made each CLI command start 15 to 25 percent slower.
+ * up made each CLI command start up to 24 percent slower.
  *
- * <p>A client can be older or newer than the API, so reading is lenient. Unknown fields are ignored, and an unknown
- * enum constant is null. A missing field is empty, zero, false or null. The API does not read its requests with this
- * class, because it must reject and explain mistakes.
+ * <p>A client can be older or newer than the API, so reading is lenient. Unknown fields are ignored. An unknown
+ * enum constant is null, so a field that clients print or send back is an {@link OpenEnum}. A missing field is empty,
+ * zero, false or null. The API does not read its requests with this class, because it must reject and explain mistakes.
  */
 public final class WireJson {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -63,6 +63,7 @@ public final class WireJson {
             case BigDecimal number -> NODES.numberNode(number);
             case Boolean flag -> NODES.booleanNode(flag);
             case Enum<?> constant -> NODES.textNode(word(constant));
+            case OpenEnum<?> constant -> NODES.textNode(constant.word());
             case Record record -> tree(record);
             case Optional<?> present -> node(present.orElseThrow());
             case List<?> list ->
@@ -92,6 +93,10 @@ public final class WireJson {
             Type element = List.of(generic.getActualTypeArguments()).getLast();
             if (generic.getRawType() == Optional.class) {
                 return isAbsent ? Optional.empty() : Optional.ofNullable(value(json, element));
+            }
+            if (generic.getRawType() == OpenEnum.class) {
+                require(isAbsent || json.isTextual());
+                return isAbsent ? null : new OpenEnum<>(json.textValue());
             }
             if (generic.getRawType() == List.class) {
                 require(isAbsent || json.isArray());

@@ -64,7 +64,7 @@ final class ClusterView implements ClusterApi {
     Map<String, String> ownTopicConfigs(String topicPath) {
         Map<String, String> set = new TreeMap<>();
         list(topicPath + "/configs", TopicConfigList.class).stream()
-                .filter(config -> !config.isDefault() && config.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .filter(config -> !config.isDefault() && config.source().is(ConfigSource.DYNAMIC_TOPIC_CONFIG))
                 .forEach(config -> set.put(config.name(), config.value()));
         return set;
     }

@@ -4,6 +4,7 @@ import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Failure;
 import io.tidemark.queue.group.QueueFunction.Settings;
 import io.tidemark.wire.NewQueueFunction;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.QueueFunctionData;
 import io.tidemark.wire.QueueFunctionData.State;
 import java.time.Instant;
@@ -54,7 +55,7 @@ public final class QueueFunctionJson {
                 settings.concurrency(),
                 settings.batchSize(),
                 settings.decodes(),
-                state(function, lostCalls.isPresent(), nowMs),
+                OpenEnum.of(state(function, lostCalls.isPresent(), nowMs)),
                 function.runs().isCalling(nowMs),
                 sight == Sight.HOST ? null : error.orElse(null),
                 failure.map(last -> Instant.ofEpochMilli(last.atMs()).toString())

@@ -25,6 +25,7 @@ import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.SubscriptionCursor.Totals;
 import io.tidemark.topic.TopicName;
 import io.tidemark.wire.Move;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.SubscriptionData;
 import io.tidemark.wire.SubscriptionList;
 import io.tidemark.wire.SubscriptionProgress;
@@ -146,7 +147,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
         Subscription subscription = status.subscription();
         Settings settings = subscription.settings();
         String name = subscription.name().value();
-        SubscriptionState state = state(status.state(), status.isDone());
+        OpenEnum<SubscriptionState> state = state(status.state(), status.isDone());
         return new SubscriptionData(
                 /* warning= */ Optional.empty(),
                 RestResourcePathAndName.topic(clusterId, subscription.topic())
@@ -165,7 +166,7 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 settings.filters().stream().map(StrictJsonMapper::read).toList(),
                 subscription.replay().map(replay -> replay(status, replay)),
                 state,
-                state == SubscriptionState.WAITING ? Optional.of(reason(status)) : Optional.empty(),
+                state.is(SubscriptionState.WAITING) ? Optional.of(reason(status)) : Optional.empty(),
                 status.deadLetters().map(deadLetters -> deadLetters.pending()),
                 status.deadLetters()
                         .flatMap(deadLetters -> deadLetters.redrive())
@@ -177,14 +178,14 @@ public record SubscriptionJson(String clusterId, boolean showsSecrets) {
                 moves);
     }
 
-    private static SubscriptionState state(State state, boolean isDone) {
+    private static OpenEnum<SubscriptionState> state(State state, boolean isDone) {
         if (isDone) {
-            return SubscriptionState.DONE;
+            return OpenEnum.of(SubscriptionState.DONE);
         }
         return switch (state) {
-            case ACTIVE -> SubscriptionState.ACTIVE;
-            case PAUSED -> SubscriptionState.PAUSED;
-            case WAITING -> SubscriptionState.WAITING;
+            case ACTIVE -> OpenEnum.of(SubscriptionState.ACTIVE);
+            case PAUSED -> OpenEnum.of(SubscriptionState.PAUSED);
+            case WAITING -> OpenEnum.of(SubscriptionState.WAITING);
         };
     }
 

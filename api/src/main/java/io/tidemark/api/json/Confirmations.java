@@ -28,7 +28,6 @@ public final class Confirmations {
 
     /** Returns the error for a request that lacks these confirmations. */
     public static HttpErrorException refusal(List<RequiredConfirmation> unconfirmed) {
-
         String message = unconfirmed.stream().map(RequiredConfirmation::reason).collect(Collectors.joining(" "))
                 + " To confirm, add "
                 + unconfirmed.stream()

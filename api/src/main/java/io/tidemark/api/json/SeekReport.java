@@ -4,6 +4,7 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.delivery.SeekEffect;
 import io.tidemark.wire.Move;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.ProblemData;
 import io.tidemark.wire.RiskyChange;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class SeekReport {
                     : String.format(
                             Locale.ROOT, "This seek skips %,d unprocessed records.", skippedWithoutConfirmation);
             throw Confirmations.refusal(
-                    List.of(new ProblemData.RequiredConfirmation(RiskyChange.SKIP_RECORDS, reason)));
+                    List.of(new ProblemData.RequiredConfirmation(OpenEnum.of(RiskyChange.SKIP_RECORDS), reason)));
         }
         return effects.stream()
                 .map(effect -> new Move(

@@ -1,6 +1,7 @@
 package io.tidemark.api.json;
 
 import io.tidemark.table.TableStatus;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.TableColumnData;
 import io.tidemark.wire.TableData;
 import io.tidemark.wire.TableList;
@@ -27,7 +28,7 @@ public final class TableJson {
                 clusterId,
                 table.topic().value(),
                 table.name(),
-                state(table),
+                OpenEnum.of(state(table)),
                 table.metadataLocation().orElse(null),
                 table.lag().orElse(null),
                 table.missedOffsets(),

@@ -11,6 +11,7 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.wire.ClusterData;
 import io.tidemark.wire.ClusterList;
 import io.tidemark.wire.ConfigSource;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.PartitionData;
 import io.tidemark.wire.PartitionList;
 import io.tidemark.wire.TopicConfigData;
@@ -183,10 +184,10 @@ public final class TopicReplyJson {
         return synonyms;
     }
 
-    private static ConfigSource source(DescribedTopicConfig config) {
+    private static OpenEnum<ConfigSource> source(DescribedTopicConfig config) {
         return switch (config.source()) {
-            case DEFAULT_CONFIG -> ConfigSource.DEFAULT_CONFIG;
-            case DYNAMIC_TOPIC_CONFIG -> ConfigSource.DYNAMIC_TOPIC_CONFIG;
+            case DEFAULT_CONFIG -> OpenEnum.of(ConfigSource.DEFAULT_CONFIG);
+            case DYNAMIC_TOPIC_CONFIG -> OpenEnum.of(ConfigSource.DYNAMIC_TOPIC_CONFIG);
         };
     }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.tidemark.wire.Kind;
 import io.tidemark.wire.MaxItems;
 import io.tidemark.wire.OmitEmpty;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.Range;
 import io.tidemark.wire.RecordShape;
 import io.tidemark.wire.Ref;
@@ -62,7 +63,7 @@ final class OpenApiSchemas {
         for (Path source : sources) {
             String name = source.getFileName().toString().replace(".java", "");
             Class<?> type = Class.forName(WireJson.class.getPackageName() + "." + name);
-            if (type.isRecord() || type.isEnum()) {
+            if ((type.isRecord() && type != OpenEnum.class) || type.isEnum()) {
                 schemas.named.put(nameOf(type), schemas.definition(type));
             }
         }
@@ -180,7 +181,7 @@ final class OpenApiSchemas {
     private ObjectNode of(Type type) {
         if (type instanceof ParameterizedType generic) {
             ObjectNode element = of(List.of(generic.getActualTypeArguments()).getLast());
-            if (generic.getRawType() == Optional.class) {
+            if (generic.getRawType() == Optional.class || generic.getRawType() == OpenEnum.class) {
                 return element;
             }
             return generic.getRawType() == Map.class

@@ -7,6 +7,7 @@ import io.tidemark.queue.group.QueueFunction;
 import io.tidemark.queue.group.QueueFunction.Failure;
 import io.tidemark.queue.group.QueueFunction.Runs;
 import io.tidemark.queue.group.QueueFunction.Settings;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.QueueFunctionData;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ final class QueueFunctionJsonTest {
     void functionWaitsWhileLostCallsTakeAllPermits() {
         QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 29_999);
 
-        assertThat(function.state()).isEqualTo(QueueFunctionData.State.WAITING);
+        assertThat(function.state()).isEqualTo(OpenEnum.of(QueueFunctionData.State.WAITING));
         assertThat(function.lastError()).contains("dropped", "until 1970-01-01T00:00:30Z", ":resume");
     }
 
@@ -27,7 +28,7 @@ final class QueueFunctionJsonTest {
     void functionRunsOnceAPermitIsFree() {
         QueueFunctionData function = QueueFunctionJson.write(TWO_LOST, 0, Sight.ALL, 30_000);
 
-        assertThat(function.state()).isEqualTo(QueueFunctionData.State.RUNNING);
+        assertThat(function.state()).isEqualTo(OpenEnum.of(QueueFunctionData.State.RUNNING));
         assertThat(function.lastError()).isEqualTo("dropped");
     }
 

@@ -335,7 +335,7 @@ final class Probes {
         await(limit, "The subscription did not deliver a record", () -> {
             SubscriptionProgress progress =
                     get(subscription, SubscriptionData.class).partitions().get(SMALL);
-            if (progress.state() == SubscriptionState.WAITING) {
+            if (progress.state().is(SubscriptionState.WAITING)) {
                 throw new CommandFailure("The delivery failed: " + progress.lastError());
             }
             return progress.nextOffset() > offset;

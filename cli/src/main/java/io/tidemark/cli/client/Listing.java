@@ -44,7 +44,7 @@ public final class Listing {
         return format.map(Format.TABLE::equals).orElseGet(Terminal::showsOutput);
     }
 
-    /** A table shows the given fields. JSON lines have all fields. */
+    /** A table shows the given fields. JSON lines have all fields that this release knows. */
     public void print(List<? extends Record> rows, String... columns) {
         if (isTable()) {
             rows.stream().map(Record::getClass).distinct().forEach(type -> requireFields(type, columns));

@@ -1,14 +1,19 @@
 package io.tidemark.cli.manage;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.common.ErrorName;
+import io.tidemark.wire.OpenEnum;
 import io.tidemark.wire.ProblemData;
 import io.tidemark.wire.RiskyChange;
 import io.tidemark.wire.TopicChange;
 import io.tidemark.wire.TopicConfigChanges;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +26,7 @@ final class ConfirmedChanges {
     private final ApiClient api;
     private final String topic;
     private final List<String> reasons = new ArrayList<>();
-    private final List<RiskyChange> neededConfirmations = new ArrayList<>();
+    private final List<OpenEnum<RiskyChange>> neededConfirmations = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
 
     ConfirmedChanges(ApiClient api, String topic) {
@@ -31,14 +36,16 @@ final class ConfirmedChanges {
 
     /** Creates the call for one change. */
     private interface Change {
-        ApiCall call(boolean validateOnly, Optional<List<RiskyChange>> allow);
+        ApiCall call(boolean validateOnly, List<OpenEnum<RiskyChange>> allow);
     }
 
     ConfirmedChanges configure(ConfigChanges configs, Runnable onApplied) {
         String path = ApiCall.topicPath(topic) + "/configs:alter";
         return add(
                 (validateOnly, allow) -> ApiCall.json(
-                                "POST", path, new TopicConfigChanges(configs.data(), validateOnly, allow))
+                                "POST",
+                                path,
+                                allowing(allow, new TopicConfigChanges(configs.data(), validateOnly, Optional.empty())))
                         .repeatable(),
                 onApplied);
     }
@@ -47,15 +54,23 @@ final class ConfirmedChanges {
     ConfirmedChanges grow(int partitions, Runnable onApplied) {
         String path = ApiCall.topicPath(topic);
         return add(
-                (validateOnly, allow) -> ApiCall.json("PATCH", path, new TopicChange(partitions, validateOnly, allow)),
+                (validateOnly, allow) -> ApiCall.json(
+                        "PATCH", path, allowing(allow, new TopicChange(partitions, validateOnly, Optional.empty()))),
                 onApplied);
     }
 
+    /** Adds the list to the JSON, because the record cannot hold a risk that only a newer API knows. */
+    private static JsonNode allowing(List<OpenEnum<RiskyChange>> allow, Record request) {
+        ObjectNode json = WireJson.tree(request);
+        ArrayNode words = json.putArray("allow");
+        allow.forEach(risk -> words.add(risk.word()));
+        return json;
+    }
+
     private ConfirmedChanges add(Change change, Runnable onApplied) {
-        List<RiskyChange> allowed = new ArrayList<>();
+        List<OpenEnum<RiskyChange>> allowed = new ArrayList<>();
         try {
-            api.bytes(change.call(/* validateOnly= */ true, Optional.of(List.of()))
-                    .repeatable());
+            api.bytes(change.call(/* validateOnly= */ true, List.of()).repeatable());
         } catch (ApiRefusal e) {
             if (!e.is(ErrorName.CONSENT_NEEDED)) {
                 throw e;
@@ -68,14 +83,14 @@ final class ConfirmedChanges {
         }
         neededConfirmations.addAll(allowed);
         changes.add(() -> {
-            api.bytes(change.call(/* validateOnly= */ false, Optional.of(allowed)));
+            api.bytes(change.call(/* validateOnly= */ false, allowed));
             onApplied.run();
         });
         return this;
     }
 
     boolean needs(RiskyChange risk) {
-        return neededConfirmations.contains(risk);
+        return neededConfirmations.contains(OpenEnum.of(risk));
     }
 
     void run(Confirmation confirmation) {

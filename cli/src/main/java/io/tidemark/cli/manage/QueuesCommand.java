@@ -418,7 +418,7 @@ public final class QueuesCommand implements Runnable {
         if (function == null) {
             return new Polling.Pause(/* isPaused= */ false, /* isCalling= */ false);
         }
-        return new Polling.Pause(function.state() == QueueFunctionData.State.PAUSED, function.isCalling());
+        return new Polling.Pause(function.state().is(QueueFunctionData.State.PAUSED), function.isCalling());
     }
 
     @Command(description = "delete a queue; its records and dead letters are kept")

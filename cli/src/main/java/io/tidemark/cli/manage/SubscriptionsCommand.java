@@ -168,7 +168,7 @@ public final class SubscriptionsCommand implements Runnable {
         subscription.reason().ifPresent(reason -> listing.note(names + reason));
         subscription
                 .redrive()
-                .filter(redrive -> redrive.state() == SubscriptionState.WAITING)
+                .filter(redrive -> redrive.state().is(SubscriptionState.WAITING))
                 .ifPresent(redrive -> listing.note(names + "Its redrive is waiting: " + redrive.lastError()));
     }
 
@@ -320,7 +320,7 @@ public final class SubscriptionsCommand implements Runnable {
                 body.set(field, field.equals("filters") ? StrictJsonMapper.read(text) : body.textNode(text)));
         // A repetition could come after the end of the replay, and would then start a second one.
         SubscriptionData replay = api.call(ApiCall.json("POST", name.path() + ":replay", body), SubscriptionData.class);
-        if (replay.state() == SubscriptionState.PAUSED) {
+        if (replay.state().is(SubscriptionState.PAUSED)) {
             String names = name.topic + " " + replay.subscriptionName();
             throw new CommandFailure("This replay already exists, and is paused. `tidemark subscriptions resume "
                     + names + "` continues it. To restart it, first run `tidemark subscriptions delete " + names
@@ -346,7 +346,7 @@ public final class SubscriptionsCommand implements Runnable {
             if (told.add(now.state() + reason)) {
                 listing.warn(("The replay is " + now.state() + ". " + reason).strip());
             }
-            return now.state() == SubscriptionState.DONE;
+            return now.state().is(SubscriptionState.DONE);
         });
         long deadLetters = sum(done, SubscriptionProgress::deadLetters);
         long skipped = sum(done, SubscriptionProgress::skipped);
@@ -386,8 +386,8 @@ public final class SubscriptionsCommand implements Runnable {
     }
 
     private static Polling.Pause pauseOf(SubscriptionData subscription) {
-        boolean isPaused =
-                subscription.state() == SubscriptionState.PAUSED || subscription.state() == SubscriptionState.DONE;
+        boolean isPaused = subscription.state().is(SubscriptionState.PAUSED)
+                || subscription.state().is(SubscriptionState.DONE);
         return new Polling.Pause(isPaused, subscription.isCalling().orElse(false));
     }
 

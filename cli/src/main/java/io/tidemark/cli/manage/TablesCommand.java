@@ -143,7 +143,7 @@ public final class TablesCommand implements Runnable {
         TableData table = api.get(path(topic), TableData.class);
         List<Long> goal = table.endOffsets();
         while (!exists(table) || !hasReached(table, goal)) {
-            if (table.state() != TableData.State.ACTIVE) {
+            if (!table.state().is(TableData.State.ACTIVE)) {
                 throw new CommandFailure(
                         ("Nothing is being copied, because the table is " + table.state() + ". " + table.lastError())
                                 .strip());

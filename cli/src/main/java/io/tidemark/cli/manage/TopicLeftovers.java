@@ -37,7 +37,7 @@ final class TopicLeftovers {
         return unlessRefused(
                 "Its Iceberg table is kept, if it has one.",
                 () -> api.find(ApiCall.topicPath(topic) + "/table", TableData.class).stream()
-                        .filter(table -> table.state() != TableData.State.DROPPING)
+                        .filter(table -> !table.state().is(TableData.State.DROPPING))
                         .map(_ -> "Its Iceberg table is kept, with all rows. `tidemark tables drop " + topic
                                 + "` deletes it.")
                         .toList());

@@ -182,7 +182,7 @@ final class TrimCommand implements Runnable {
     private boolean isAheadOfTable(ApiClient api, List<Cut> cuts) {
         try {
             TableData table = api.get(ApiCall.topicPath(topic) + "/table", TableData.class);
-            return (table.state() == TableData.State.ACTIVE || table.state() == TableData.State.PAUSED)
+            return (table.state().is(TableData.State.ACTIVE) || table.state().is(TableData.State.PAUSED))
                     && cuts.stream().anyMatch(cut -> cut.isAheadOf(table));
         } catch (ApiRefusal e) {
             // The topic has no table, or the caller may not see it.

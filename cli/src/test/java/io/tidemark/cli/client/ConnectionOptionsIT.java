@@ -89,7 +89,12 @@ class ConnectionOptionsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"-10, '', Correct the system time.", "60, '', Correct the system time.", "0, '', CLUSTER_ID.", "60, a.b.c, CLUSTER_ID."})
+    @CsvSource({
+        "-10, '', Correct the system time.",
+        "60, '', Correct the system time.",
+        "0, '', CLUSTER_ID.",
+        "60, a.b.c, CLUSTER_ID."
+    })
     void forbiddenWithAFarDateNamesOnlyTheClock(int minutes, String token, String end) throws IOException {
         try (ServerSocket gateway = listen()) {
             String date = DateUtils.formatStandardDate(Instant.now().plusSeconds(60L * minutes));

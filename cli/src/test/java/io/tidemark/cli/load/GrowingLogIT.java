@@ -551,7 +551,10 @@ class GrowingLogIT {
 
         String grown = loaded + "2024-03-09T08:15:02Z,c2\n";
         rig.overwrite("all.csv", grown + "\uFEFFid,time\n");
-        assertThat(rig.load(load).err()).contains("line 6: a byte order mark shows that another file begins here", "Split the file before this line");
+        assertThat(rig.load(load).err())
+                .contains(
+                        "line 6: a byte order mark shows that another file begins here",
+                        "Split the file before this line");
 
         rig.overwrite("all.csv", grown + part.replace('#', '3'));
         assertThat(rig.load(load).out()).contains("Wrote 3 records");

@@ -24,7 +24,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -122,6 +121,47 @@ final class DeliveryCommandsIT {
     }
 
     @Test
+    void confirmationThatOnlyANewerApiKnowsIsSentBack() throws IOException {
+        run("write newer tea");
+        try (UnreliableProxy newer = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
+            newer.rewriteAnswers(text -> text.replace("lower_retention", "new_risk"));
+            newer.rewrite(text -> text.replace("new_risk", "lower_retention"));
+
+            CommandResult result = result("topics configure newer retention.ms=1d --yes", newer.url());
+
+            assertThat(result.status()).as(result.err()).isZero();
+        }
+        assertThat(run("topics describe newer --format table").out()).containsPattern("retention.ms +86400000");
+    }
+
+    @Test
+    void stateThatOnlyANewerApiKnowsIsPrinted() throws IOException {
+        run("topics create stated");
+        run("subscriptions create stated s" + option);
+        try (UnreliableProxy newer = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
+            newer.rewriteAnswers(text -> text.replace("ACTIVE", "DRAINING"));
+
+            assertThat(result("subscriptions describe stated s", newer.url()).out())
+                    .contains("\"state\":\"DRAINING\"")
+                    .doesNotContain("\"state\":null");
+        }
+    }
+
+    @Test
+    void replayCountsThatAnOlderApiLacksAreNotPrintedAsZero() throws IOException {
+        run("write uncounted tea");
+        run("subscriptions create uncounted s" + option);
+        run("subscriptions replay uncounted s --from -1h");
+        try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
+            older.rewriteAnswers(text -> text.replace("\"uncompared\":0,\"held_back\":0,", ""));
+
+            assertThat(result("subscriptions describe uncounted s-replay", older.url())
+                            .out())
+                    .contains("\"uncompared\":null,\"held_back\":null");
+        }
+    }
+
+    @Test
     void createNamesTheRetentionThatTheTopicHasGot() throws IOException {
         assertThat(run("topics create lasting").out()).endsWith("Its retention is forever.\n");
         try (UnreliableProxy older = new UnreliableProxy(SERVER.url().toString(), _ -> Fate.FORWARD)) {
@@ -195,7 +235,9 @@ final class DeliveryCommandsIT {
         try (UnreliableProxy proxy = new UnreliableProxy(
                 SERVER.url().toString(), _ -> starts.size() == 1 ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
             proxy.rewrite(text -> {
-                Optional.of(text).filter(url -> url.endsWith(":replay")).ifPresent(starts::add);
+                if (text.endsWith(":replay")) {
+                    starts.add(text);
+                }
                 return text;
             });
 

@@ -89,7 +89,10 @@ final class EraseCommandIT {
         run("", "write TOPIC back -k k -p 1");
 
         assertThat(run("y\n", "erase TOPIC -k k").err())
-                .contains("already have a tombstone for the key: [0].", "Erase 3 records", "each of these partitions: [1].");
+                .contains(
+                        "already have a tombstone for the key: [0].",
+                        "Erase 3 records",
+                        "each of these partitions: [1].");
         assertThat(run("", "erase TOPIC -k k").err())
                 .contains("already have a tombstone for the key: [0, 1].", "gone by")
                 .doesNotContain("Wrote");
