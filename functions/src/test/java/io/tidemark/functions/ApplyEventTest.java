@@ -87,7 +87,7 @@ final class ApplyEventTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            'z':{'partition':1}                                      | z has the unknown field
+            'z':{'partition':1}                                      | z has an unknown field
             'z':{'partitions':0}                                     | z: partitions
             'z':{'allow':['all']}                                    | z: allow
             'z':{'configs':{'retention':1}}                          | z: Unknown topic config

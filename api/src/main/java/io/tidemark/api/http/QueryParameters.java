@@ -48,8 +48,8 @@ public final class QueryParameters {
             String value = decode(encoded);
             if (!known.contains(name)) {
                 throw HttpErrorException.badRequest("The query parameter \"" + ErrorTextShortener.text(name)
-                        + "\" is unknown here: "
-                        + (known.isEmpty() ? "none are allowed." : "allowed are " + String.join(", ", known) + "."));
+                        + "\" is unknown. "
+                        + (known.isEmpty() ? "This route has no query parameters." : "The allowed parameters are " + String.join(", ", known) + "."));
             }
             if (parsed.values.putIfAbsent(name, value) != null) {
                 throw HttpErrorException.badRequest("The query parameter " + name + " is given more than once.");

@@ -32,10 +32,10 @@ class QueryParametersTest {
             delimiter = '|',
             value = {
                 "n=1&n=1  | more than once",
-                "x=1      | \"x\" is unknown here: allowed are n, when.",
+                "x=1      | \"x\" is unknown. The allowed parameters are n, when.",
                 "%6&n=1   | badly encoded",
                 "n=%FF    | badly encoded",
-                "=        | \"\" is unknown here"
+                "=        | \"\" is unknown."
             })
     void invalidQueryIsRejected(String raw, String message) {
         assertThatThrownBy(() -> QueryParameters.parse(raw, ALLOWED))

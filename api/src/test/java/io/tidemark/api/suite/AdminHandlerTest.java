@@ -111,7 +111,7 @@ abstract class AdminHandlerTest {
                 "[] | The body is not a JSON object.",
                 "'' | The body is empty",
                 "{\"topic_name\":7} | The body: topic_name is not a string.",
-                "{\"topic_name\":\"b\",\"partitions\":3} | unknown field \"partitions\": allowed are topic_name",
+                "{\"topic_name\":\"b\",\"partitions\":3} | unknown field \"partitions\". The allowed fields are topic_name",
                 "{\"topic_name\":\"b\",\"partitions_count\":1.0} | partitions_count is not a whole number",
                 "{\"topic_name\":\"b\",\"configs\":{}} | configs is not an array",
                 "{\"topic_name\":\"b\",\"configs\":[{\"name\":\"a\",\"value\":1}]} | configs[0]: value is not a string",

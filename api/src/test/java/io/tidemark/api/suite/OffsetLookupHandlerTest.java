@@ -72,7 +72,7 @@ abstract class OffsetLookupHandlerTest {
                 "latest&isolation_level=x      | must be one of read_committed, read_uncommitted",
                 "latest&include_timestamps=yes | must be one of false, true",
                 "latest&offset_type=latest     | given more than once",
-                "latest&leader_epoch=1         | \"leader_epoch\" is unknown here: allowed are offset_type, timestamp",
+                "latest&leader_epoch=1         | \"leader_epoch\" is unknown. The allowed parameters are offset_type, timestamp",
             })
     void lookupWithInvalidQueryReturnsAnErrorWithTheReason(String type, String message) {
         ApiResponse rejected = api.get(OFFSET + type);

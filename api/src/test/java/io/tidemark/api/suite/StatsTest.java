@@ -361,7 +361,7 @@ abstract class StatsTest {
         'stats':{'numbers':['a']}               | A client or CLI before 0.13.0 must be upgraded
         'stats':{'numbers':['a'],'results':[]}  | group_by, results, digits
         'stats':{'group_by':['a']}              | results is missing
-        'stats':{'results':[{'avg':'a'}]}       | allowed are numbers, sum, min, max, last, tally, distinct
+        'stats':{'results':[{'avg':'a'}]}       | allowed fields are numbers, sum, min, max, last, tally, distinct
         'stats':{'results':['sum']}             | is not a JSON object
         'stats':{'results':[{'min':'a','max':'a'}]} | one kind in each object
         'stats':{'results':[{'sum':null}]}      | needs names of 1 to 200 characters

@@ -173,7 +173,7 @@ abstract class ValueRouteTest {
         "/orders/values?timestamp=1777636800, 400, looks like seconds",
         "/orders/values?timestamp=1777636800000000, 400, looks like microseconds",
         "/orders/values?timestamp=2100-01-01, 422, INVALID_TIMESTAMP",
-        "/orders/values?partition=1, 400, 'allowed are key, timestamp'"
+        "/orders/values?partition=1, 400, 'allowed parameters are key, timestamp'"
     })
     void requestThatStoresNothingHasTheStatusOfItsError(String target, int status, String text) {
         ApiResponse response = send(TOPICS + target, Map.of(), "tea");
