@@ -106,9 +106,12 @@ def extract(root):
             max_lines = (
                 MAX_LINES_OF_A_RECIPE if page in (RECIPES, OUTBOX) or name.lower().startswith("account.") else MAX_LINES
             )
-            max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
-            max_lines = MAX_LINES_OF_THE_GROUPS if name == "by_key.py" else max_lines
-            max_lines = MAX_LINES_OF_THE_INBOX if name == "inbox.py" else max_lines
+            if name.lower().startswith("chat."):
+                max_lines = MAX_LINES_OF_THE_CHAT
+            if name == "by_key.py":
+                max_lines = MAX_LINES_OF_THE_GROUPS
+            if name == "inbox.py":
+                max_lines = MAX_LINES_OF_THE_INBOX
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)

@@ -128,7 +128,8 @@ class Model(Case):
             if cursor:
                 got += rows
                 # Backwards, nothing comes that is appended after the first request.
-                log = list(log) if order and count else log
+                if order and count:
+                    log = list(log)
                 repeated = self.chance.choice([query, order])
                 language = LANGUAGES[int(self.chance.random() * len(LANGUAGES))]
                 job = {"query": repeated | {"cursor": cursor}, "language": language}

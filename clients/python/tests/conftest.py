@@ -71,7 +71,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         stored = [{"error_code": 200, "partition_id": 0, "offset": n} for n in range(len(documents))]
         usual = {"records": stored, "deliveries:acknowledge": deliveries()}.get(self.path.rpartition("/")[2], HANG)
         answer = self.server.answers.pop(0) if self.server.answers else usual
-        answer = answer() if callable(answer) else answer
+        if callable(answer):
+            answer = answer()
         if answer is HANG:
             self.server.hanging.set()
             self.rfile.read()

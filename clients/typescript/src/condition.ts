@@ -74,7 +74,9 @@ export class Witness {
   }
 
   see({ data, end_offsets, topic_id }: Page): void {
-    this.#ends = end_offsets ? { end_offsets, topic_id } : this.#ends;
+    if (end_offsets) {
+      this.#ends = { end_offsets, topic_id };
+    }
     for (const { partition_id: partition, key } of this.#hasKey ? data : []) {
       this.#partitions.add(partition);
       this.#keys.add(key.type === "BINARY" ? (key.data ?? "") : toBase64(key.data ?? ""));

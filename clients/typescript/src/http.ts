@@ -273,7 +273,9 @@ export class Http {
     let message = [fields.message, fields.Message].find((each) => typeof each === "string") ?? "";
     // A gateway can repeat the request's headers in its message.
     for (const secret of [login.authorization, login["x-amz-security-token"]]) {
-      message = secret ? message.replaceAll(secret.slice(secret.lastIndexOf(" ") + 1), "…") : message;
+      if (secret) {
+        message = message.replaceAll(secret.slice(secret.lastIndexOf(" ") + 1), "…");
+      }
     }
     const reason = message.replace(/\.?(\n.*)?$/s, "") || "no reason given";
     if (status === 401 || (status === 403 && !isOwn)) {

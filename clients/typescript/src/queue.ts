@@ -16,7 +16,7 @@ interface Address {
   group: string;
   form: Form;
   /** The topic whose dead letters the program has asked for. */
-  lettersOf?: string;
+  deadLettersOf?: string;
 }
 
 const pathOf = ({ topic, group }: Address): string => `/topics/${segment(topic)}/queues/${segment(group)}`;
@@ -56,7 +56,7 @@ export class Queue<V = unknown> {
       await this.#address.http.json("PUT", path, { start: "earliest" } satisfies Api.NewQueue);
     };
     const source = { ...this.#address, path, create };
-    const handle = source.lettersOf ? checkingLetters(handler, source) : handler;
+    const handle = source.deadLettersOf ? checkingDeadLetters(handler, source) : handler;
     const worker = (this.#worker = new Worker(source, handle, { concurrency, lockMs, maxWaitMs, handlerTimeoutMs }));
     try {
       await stoppingOnSignals(
@@ -80,19 +80,19 @@ export class Queue<V = unknown> {
     if (!topic) {
       throw new TidemarkError(`The group ${group} has no dead-letter topic.`);
     }
-    return new Queue({ lettersOf: this.#address.topic, ...this.#address, topic });
+    return new Queue({ deadLettersOf: this.#address.topic, ...this.#address, topic });
   }
 }
 
-function checkingLetters<V>(handler: Handler<V>, { lettersOf, group }: Address): Handler<V> {
-  return (letter) => {
-    const origin = String(textOrBytes(new Map(letter.headers).get("__dlq.errors.topic") ?? ""));
-    if (origin && origin !== lettersOf) {
+function checkingDeadLetters<V>(handler: Handler<V>, { deadLettersOf, group }: Address): Handler<V> {
+  return (deadLetter) => {
+    const origin = String(textOrBytes(new Map(deadLetter.headers).get("__dlq.errors.topic") ?? ""));
+    if (origin && origin !== deadLettersOf) {
       warnOnce(
-        `The worker for the dead letters of ${lettersOf} also finishes those of other topics with the group ${group}`,
+        `The worker for the dead letters of ${deadLettersOf} also finishes those of other topics with the group ${group}`,
         `, such as ${origin}. Give each topic its own group.`,
       );
     }
-    return handler(letter);
+    return handler(deadLetter);
   };
 }

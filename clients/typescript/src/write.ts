@@ -396,7 +396,9 @@ export class Writer {
 
   /** Fails a record that cannot be encoded. */
   protected refuse(number: number, record: NewRecord, problem: unknown): void {
-    this.#culprit = this.cause ? this.#culprit : number;
+    if (!this.cause) {
+      this.#culprit = number;
+    }
     this.fail(number, record, new TidemarkError(`The record cannot be written: ${messageOf(problem)}`));
   }
 

@@ -285,7 +285,8 @@ class Http:
         try:
             # Of the reports of a write, the first stands for all.
             fields = dict(json.loads(answer.partition(b"\n")[0] if may_be_reports else answer))
-            fields = dict((fields.get("failures") or [fields])[0]) if may_be_reports else fields
+            if may_be_reports:
+                fields = dict((fields.get("failures") or [fields])[0])
         except (ValueError, TypeError):
             fields = {}
         is_own = "error_code" in fields

@@ -16,12 +16,12 @@ from ._worker import Bell, Source, Worker
 class Queue:
     """The records of a topic, shared by all workers of one group."""
 
-    def __init__(self, http: Http, topic: str, group: str, form: Form, letters_of: str | None = None) -> None:
+    def __init__(self, http: Http, topic: str, group: str, form: Form, dead_letters_of: str | None = None) -> None:
         self._http = http
         self._topic = topic
         self._group = group
         self._form = form
-        self._letters_of = letters_of
+        self._dead_letters_of = dead_letters_of
         self._path = f"/topics/{segment(topic)}/queues/{segment(group)}"
         self._bell = Bell()
         self._working = threading.Lock()
@@ -44,7 +44,7 @@ class Queue:
         `max_wait_ms` enables long polling, which is free on a server, but billed on Lambda. A handler that takes longer
         than `handler_timeout_ms` loses its lock, and the worker continues without it.
         """
-        handler = self._checking_letters(checked(handler))
+        handler = self._checking_dead_letters(checked(handler))
         if concurrency < 1:
             raise ValueError("concurrency must be at least 1.")
         if handler_timeout_ms is not None and handler_timeout_ms <= 0:
@@ -72,20 +72,20 @@ class Queue:
         topic = self._http.json("GET", self._path)["dead_letter_topic"]
         if topic is None:
             raise TidemarkError(f"The group {self._group} has no dead-letter topic.")
-        return Queue(self._http, topic, self._group, self._form, self._letters_of or self._topic)
+        return Queue(self._http, topic, self._group, self._form, self._dead_letters_of or self._topic)
 
-    def _checking_letters(self, handler: Handler) -> Handler:
-        def handle(letter: TopicRecord) -> object:
-            origin = dict(letter.headers).get("__dlq.errors.topic")
-            if origin and (other := origin.decode(errors="replace")) != self._letters_of:
+    def _checking_dead_letters(self, handler: Handler) -> Handler:
+        def handle(dead_letter: TopicRecord) -> object:
+            origin = dict(dead_letter.headers).get("__dlq.errors.topic")
+            if origin and (other := origin.decode(errors="replace")) != self._dead_letters_of:
                 warn_once(
-                    f"The worker for the dead letters of {self._letters_of} also finishes those of other topics"
+                    f"The worker for the dead letters of {self._dead_letters_of} also finishes those of other topics"
                     f" with the group {self._group}",
                     f", such as {other}. Give each topic its own group.",
                 )
-            return handler(letter)
+            return handler(dead_letter)
 
-        return handle if self._letters_of else handler
+        return handle if self._dead_letters_of else handler
 
     def _create(self) -> None:
         self._http.json("PUT", self._path, {"start": "earliest"})

@@ -51,7 +51,9 @@ export function readSearch(typed) {
     let after = typed.slice(index + whole.length, next).trimEnd();
     const beginsAlternative = endsWithOr;
     endsWithOr = Boolean(next && joint.exec(after)?.[1]);
-    after = next ? after.replace(joint, '') : after;
+    if (next) {
+      after = after.replace(joint, '');
+    }
     const text = after.replace(new RegExp(String.raw`^(?:${AND})\s`, 'i'), '').trim();
     const more = word && !word.startsWith('"') && !isAll(STRING, text) ? after : '';
     const before = longNames.includes(name) ? name.replace(/\S+$/, '') : '';

@@ -12,7 +12,9 @@ const ON_FUNCTIONS = {
 let rights;
 
 export async function loadRights() {
-  rights = hasServer() ? (await getIfKnown('/rights')) ?? ON_FUNCTIONS : rights;
+  if (hasServer()) {
+    rights = (await getIfKnown('/rights')) ?? ON_FUNCTIONS;
+  }
 }
 
 /** Returns false once the API has shown that it has only functions. */

@@ -92,14 +92,14 @@ public record SubscriptionCreator(
                         : checkStart(start, environment.clock())
                                 .then(_ -> topics.checkSubscribedPartitions(topic, maxPartitions)))
                 .then(_ -> deadLetterTopic(request, name))
-                .then(deadLetters -> complete(
+                .then(deadLetterTopic -> complete(
                         existing,
                         new Subscription(
                                 topic.name(),
                                 topic.id(),
                                 name,
                                 settings,
-                                deadLetters,
+                                deadLetterTopic,
                                 existing.map(Subscription::paused).orElse(startsPaused),
                                 existing.map(Subscription::incarnationId)
                                         .orElseGet(() -> environment.random().nextLong())),

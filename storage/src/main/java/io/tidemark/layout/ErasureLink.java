@@ -24,8 +24,8 @@ public record ErasureLink(long timeMs, PartitionId partition, long before, long 
     private static final long HEAD_IS_DELETED = Long.MAX_VALUE;
 
     /**
-     * Returns the links that preserve the last values of {@code erased} when the heads of a topic are deleted. Partition
-     * 0 always gets one, which tells this deletion from one by release 0.12.0.
+     * Returns the links that preserve the last values of {@code erased} when the heads of a topic are deleted.
+     * Partition 0 always gets one, which tells this deletion from one by release 0.12.0.
      */
     public static List<ErasureLink> closing(Map<PartitionId, PartitionHead> heads, Instant now) {
         return heads.entrySet().stream()

@@ -17,7 +17,9 @@ import java.util.List;
  * @param storedBytes their size in the object
  */
 public record Frames(int position, int sizeBytes, int storedPosition, int storedBytes) {
-    /** A frame ends once it has this much content. Frames are smaller than blocks, because a lookup reads a whole one. */
+    /**
+     * A frame ends once it has this much content. Frames are smaller than blocks, because a lookup reads a whole one.
+     */
     public static final int FULL_BYTES = 64 << 10;
 
     /** What lies before the first frame of an object. */

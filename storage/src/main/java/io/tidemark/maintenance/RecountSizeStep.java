@@ -20,8 +20,8 @@ import java.time.Instant;
  * Maintenance step that makes the sizes in a partition's head exact again after records were deleted, merged or
  * rewritten. Thread-safe.
  *
- * <p>It adds up the sizes in the items of all segments and pages, which costs about 14 read units per GiB. To bound that
- * cost, a partition waits a minute for each GiB between two recounts, up to a day.
+ * <p>It adds up the sizes in the items of all segments and pages, which costs about 14 read units per GiB. To bound
+ * that cost, a partition waits a minute for each GiB between two recounts, up to a day.
  */
 final class RecountSizeStep implements MaintenanceStep {
     private static final long BYTES_PER_MINUTE = 1L << 30;

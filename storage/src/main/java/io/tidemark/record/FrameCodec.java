@@ -57,7 +57,8 @@ public final class FrameCodec {
     /**
      * Decompresses consecutive frames into the remaining space of a buffer, and advances its position.
      *
-     * @throws CorruptBatchException if a frame is damaged or incomplete, or if the frames do not fill exactly that space
+     * @throws CorruptBatchException if a frame is damaged or incomplete, or if the frames do not fill exactly that
+     *     space
      */
     public static void decompress(Bytes frames, ByteBuffer target) {
         int expected = target.remaining();

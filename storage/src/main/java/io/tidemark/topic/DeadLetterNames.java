@@ -103,8 +103,8 @@ public final class DeadLetterNames {
     }
 
     /**
-     * Returns whether {@code name} belongs to a subscription of {@code topic}. A dead-letter topic can have subscriptions
-     * too, so this also holds for {@code orders.billing.dead.alerts.dead} and {@code orders}.
+     * Returns whether {@code name} belongs to a subscription of {@code topic}. A dead-letter topic can have
+     * subscriptions too, so this also holds for {@code orders.billing.dead.alerts.dead} and {@code orders}.
      */
     public static boolean descendsFrom(String name, String topic) {
         return ownerOf(name)

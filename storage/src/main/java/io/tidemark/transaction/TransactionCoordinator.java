@@ -175,6 +175,8 @@ public final class TransactionCoordinator {
     }
 
     private ResultOrError<TransactionDescription> describe(TransactionalId id) {
+        // Keep the id in double quotes. "tidemark check", also of older releases, looks for it in this message to
+        // verify that a gateway passes paths on unchanged.
         return store.read(id)
                 .map(item -> ResultOrError.of(TransactionDescription.of(item)))
                 .orElseGet(() -> ResultOrError.failure(

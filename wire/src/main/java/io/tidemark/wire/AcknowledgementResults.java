@@ -7,5 +7,5 @@ import java.util.List;
  *
  * @param results One for each acknowledgement, in the same order.
  */
-@Kind("KafkaAcknowledgementResults")
+@ResourceKind("KafkaAcknowledgementResults")
 public record AcknowledgementResults(List<AcknowledgementResult> results) implements Resource {}

@@ -3,5 +3,5 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** All ACLs. */
-@Kind("KafkaAclList")
+@ResourceKind("KafkaAclList")
 public record AclList(ListMetadata metadata, List<AclRule> data) implements ResourceList<AclRule> {}

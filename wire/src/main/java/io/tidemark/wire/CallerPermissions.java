@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param topicOperations Present only with the parameter {@code topic_name}.
  * @param groupOperations Present only with the parameter {@code group_id}.
  */
-@Kind("Rights")
+@ResourceKind("Rights")
 @Schema(name = "Rights")
 public record CallerPermissions(
         Metadata metadata,

@@ -4,7 +4,7 @@ package io.tidemark.wire;
  * The cluster. Some links lead nowhere: they exist because clients that are generated from Confluent's API require
  * them.
  */
-@Kind("KafkaCluster")
+@ResourceKind("KafkaCluster")
 public record ClusterData(
         Metadata metadata,
         String clusterId,

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A group's lag in each partition of its topics, including the partitions without a committed offset. */
-@Kind("KafkaConsumerBacklog")
+@ResourceKind("KafkaConsumerBacklog")
 public record ConsumerBacklog(ListMetadata metadata, List<ConsumerBacklog.Partition> data)
         implements ResourceList<ConsumerBacklog.Partition> {
     /**
@@ -20,7 +20,7 @@ public record ConsumerBacklog(ListMetadata metadata, List<ConsumerBacklog.Partit
             String clusterId,
             String consumerGroupId,
             String topicName,
-            @PartitionId int partitionId,
+            @PartitionNumber int partitionId,
             @Nullable Long currentOffset,
             @Offset long logEndOffset,
             @Range(min = 0) long lag,

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A member of a consumer group. */
-@Kind("KafkaConsumer")
+@ResourceKind("KafkaConsumer")
 public record ConsumerData(
         Metadata metadata,
         String clusterId,
@@ -16,5 +16,6 @@ public record ConsumerData(
         List<Assignment> assignments)
         implements Resource {
     /** A partition that is assigned to the member. */
-    public record Assignment(String topicName, @PartitionId int partitionId) {}
+    public record Assignment(
+            String topicName, @PartitionNumber int partitionId) {}
 }

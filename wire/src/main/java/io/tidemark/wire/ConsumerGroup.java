@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param authorizedOperations The operations that the caller may perform on the group.
  * @param lag Present only in the list of a topic's groups: the group's lag in that topic.
  */
-@Kind("KafkaConsumerGroup")
+@ResourceKind("KafkaConsumerGroup")
 public record ConsumerGroup(
         Metadata metadata,
         String clusterId,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxLagConsumer The member that the partition is assigned to.
  */
-@Kind("KafkaConsumerGroupLagSummary")
+@ResourceKind("KafkaConsumerGroupLagSummary")
 public record ConsumerGroupLagSummary(
         Metadata metadata,
         String clusterId,

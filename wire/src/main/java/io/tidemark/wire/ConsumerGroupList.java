@@ -3,6 +3,6 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** A list of consumer groups. */
-@Kind("KafkaConsumerGroupList")
+@ResourceKind("KafkaConsumerGroupList")
 public record ConsumerGroupList(ListMetadata metadata, List<ConsumerGroup> data)
         implements ResourceList<ConsumerGroup> {}

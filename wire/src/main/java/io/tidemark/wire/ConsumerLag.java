@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
  * A group's lag in a partition for which it has committed an offset. The three ids identify the member that the
  * partition is assigned to, if there is one.
  */
-@Kind("KafkaConsumerLag")
+@ResourceKind("KafkaConsumerLag")
 public record ConsumerLag(
         Metadata metadata,
         String clusterId,
         String consumerGroupId,
         String topicName,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long currentOffset,
         @Offset long logEndOffset,
         @Range(min = 0) long lag,

@@ -3,5 +3,5 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** The members of a consumer group. */
-@Kind("KafkaConsumerList")
+@ResourceKind("KafkaConsumerList")
 public record ConsumerList(ListMetadata metadata, List<ConsumerData> data) implements ResourceList<ConsumerData> {}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     known yet.
  * @param clients The Kafka clients with the most requests that did not wait for the commit interval.
  */
-@Kind("Cost")
+@ResourceKind("Cost")
 public record Cost(
         Metadata metadata,
         boolean isBilled,

@@ -10,5 +10,6 @@ public record Deletion(@MaxItems(1_000) List<Partition> partitions) implements R
      * @param beforeOffset The new log start offset, or -1 for the high watermark.
      */
     public record Partition(
-            @PartitionId int partitionId, @Range(min = -1) long beforeOffset) {}
+            @PartitionNumber int partitionId,
+            @Range(min = -1) long beforeOffset) {}
 }

@@ -13,7 +13,7 @@ public record DeletionResults(List<Result> data) {
      * @param message Present only for errors.
      */
     public record Result(
-            @PartitionId int partitionId,
+            @PartitionNumber int partitionId,
             @Range(min = -1) long lowWatermark,
             @Ref("KafkaError") String kafkaError,
             int kafkaErrorCode,

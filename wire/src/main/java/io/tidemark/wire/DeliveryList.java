@@ -12,7 +12,7 @@ import java.util.List;
  * @param retryBackoffUnset True if the group has not set {@code tidemark.retry.backoff.ms}, not even to 0. Otherwise
  *     absent.
  */
-@Kind("KafkaDeliveryList")
+@ResourceKind("KafkaDeliveryList")
 public record DeliveryList(
         List<AcknowledgementResult> results,
         @Range(min = 0) int retryAfterMs,

@@ -2,4 +2,4 @@ package io.tidemark.wire;
 
 /** The end of a partition, which is the offset after its last record. */
 public record EndOffset(
-        @PartitionId int partitionId, @Offset long offset) {}
+        @PartitionNumber int partitionId, @Offset long offset) {}

@@ -3,7 +3,7 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** All configs of a group. */
-@Kind("KafkaGroupConfigList")
+@ResourceKind("KafkaGroupConfigList")
 public record GroupConfigList(ListMetadata metadata, List<GroupConfigList.Config> data)
         implements ResourceList<GroupConfigList.Config> {
     /** One config of a group. */

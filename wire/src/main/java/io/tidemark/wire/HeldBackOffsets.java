@@ -8,4 +8,4 @@ package io.tidemark.wire;
  *     {@code to}. Search conditions are not considered.
  */
 public record HeldBackOffsets(
-        @PartitionId int partitionId, @Range(min = 1) long offsets, boolean mayBeInRange) {}
+        @PartitionNumber int partitionId, @Range(min = 1) long offsets, boolean mayBeInRange) {}

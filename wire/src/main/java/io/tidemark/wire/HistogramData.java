@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param splits Present only in a plan. Add the last response of each split to the {@code data} and {@code uncompared}
  *     of the last plan, which count only what came before the first plan.
  */
-@Kind("KafkaRecordHistogram")
+@ResourceKind("KafkaRecordHistogram")
 public record HistogramData(
         boolean exact,
         Optional<String> nextPageToken,
@@ -30,7 +30,7 @@ public record HistogramData(
         @OmitEmpty List<SplitData> splits)
         implements Resource, ReadProgress {
     /** The fields that a plan has, in their order. */
-    @Kind("KafkaRecordHistogram")
+    @ResourceKind("KafkaRecordHistogram")
     public record Plan(
             boolean exact,
             Optional<String> nextPageToken,

@@ -2,6 +2,6 @@ package io.tidemark.wire;
 
 /** A range of offsets, from {@code from_offset} (inclusive) to {@code to_offset} (exclusive). */
 public record LostOffsets(
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long fromOffset,
         @Offset long toOffset) {}

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Move(
         String topicName,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long offset,
         @Nullable Long previousOffset,
         long skipped,

@@ -30,7 +30,7 @@ public record NewTopicData(
      */
     @Schema("required: [partition_id, broker_ids]")
     public record Assignment(
-            @PartitionId int partitionId,
+            @PartitionNumber int partitionId,
 
             @OmitEmpty @MaxItems(Short.MAX_VALUE) @Schema("{minItems: 1, items: {type: integer}}")
             List<JsonNode> brokerIds) {}

@@ -17,7 +17,7 @@ import java.util.Optional;
 @Schema("examples: [{topic_name: orders, timestamp: '2026-12-21T09:30:00Z'}]")
 public record OffsetReset(
         String topicName,
-        @PartitionId @Range(min = 0) Optional<Integer> partitionId,
+        @PartitionNumber @Range(min = 0) Optional<Integer> partitionId,
         @Ref("TimestampText") Optional<JsonNode> timestamp,
         @Offset @Range(min = 0) Optional<Long> offset,
         @OmitEmpty @MaxItems(1_000) List<Partition> partitions,
@@ -26,6 +26,6 @@ public record OffsetReset(
         implements Request {
     /** The new offset for one partition. */
     public record Partition(
-            @PartitionId @Range(min = 0) int partitionId,
+            @PartitionNumber @Range(min = 0) int partitionId,
             @Offset @Range(min = 0) long offset) {}
 }

@@ -24,7 +24,7 @@ public record OffsetsQuery(
      *     -4 earliest local, -5 latest tiered, -6 earliest pending upload.
      */
     public record Partition(
-            Optional<String> topicName, @PartitionId int partitionId, long timestamp) {}
+            Optional<String> topicName, @PartitionNumber int partitionId, long timestamp) {}
 
     /** Returns a query for the topic in the path. */
     public static OffsetsQuery atTime(Isolation isolation, List<Integer> partitions, long timestamp) {

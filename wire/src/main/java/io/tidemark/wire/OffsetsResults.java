@@ -15,7 +15,7 @@ public record OffsetsResults(List<Result> data) {
      */
     public record Result(
             String topicName,
-            @PartitionId int partitionId,
+            @PartitionNumber int partitionId,
             @Range(min = -1) long offset,
             @Range(min = -1) long timestamp,
             @Range(min = -1) int leaderEpoch,

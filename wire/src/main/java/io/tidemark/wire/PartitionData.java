@@ -14,12 +14,12 @@ import java.util.Optional;
  * @param keyIndex Present only with the config {@code tidemark.key.index=true}.
  * @param erasures Present only while the partition has unfinished erasure requests from {@code keys:erase}.
  */
-@Kind("KafkaPartition")
+@ResourceKind("KafkaPartition")
 public record PartitionData(
         Metadata metadata,
         String clusterId,
         String topicName,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long logStartOffset,
         @Offset long lastStableOffset,
         @Offset long highWatermark,

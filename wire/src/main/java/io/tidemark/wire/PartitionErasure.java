@@ -6,4 +6,4 @@ package io.tidemark.wire;
  * @param offset The offset of the tombstone.
  */
 public record PartitionErasure(
-        @PartitionId int partitionId, @Offset long offset) {}
+        @PartitionNumber int partitionId, @Offset long offset) {}

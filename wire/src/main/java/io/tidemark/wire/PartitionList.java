@@ -3,5 +3,5 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** All partitions of a topic. */
-@Kind("KafkaPartitionList")
+@ResourceKind("KafkaPartitionList")
 public record PartitionList(ListMetadata metadata, List<PartitionData> data) implements ResourceList<PartitionData> {}

@@ -1,10 +1,10 @@
 package io.tidemark.wire;
 
 /** The result of a lookup in one partition. As in Kafka, -1 means that there is no such offset, timestamp or epoch. */
-@Kind("KafkaPartitionOffset")
+@ResourceKind("KafkaPartitionOffset")
 public record PartitionOffset(
         String topicName,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Range(min = -1) long offset,
         @Range(min = -1) long timestamp,
         @Range(min = -1) int leaderEpoch)

@@ -1,12 +1,12 @@
 package io.tidemark.wire;
 
 /** The earliest and the latest offset of a partition. */
-@Kind("KafkaPartitionWithOffsets")
+@ResourceKind("KafkaPartitionWithOffsets")
 public record PartitionWithOffsets(
         Metadata metadata,
         String clusterId,
         String topicName,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long earliestOffset,
         @Offset long latestOffset)
         implements Resource {}

@@ -32,7 +32,7 @@ public record ProblemData(
         @Ref("KafkaError") Optional<String> kafkaError,
         Optional<Integer> kafkaErrorCode,
         @OmitEmpty List<RecordError> recordErrors,
-        @PartitionId Optional<Integer> partitionId,
+        @PartitionNumber Optional<Integer> partitionId,
         Optional<Long> offset,
         Optional<IcebergError> error) {
     /**

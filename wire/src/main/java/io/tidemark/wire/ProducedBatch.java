@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public record ProducedBatch(
         @Ref("Warning") Optional<String> warning,
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long baseOffset,
         @Offset long lastOffset,
         @Range(min = -1) long logAppendTime,

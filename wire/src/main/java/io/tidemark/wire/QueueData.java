@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param function Null if the queue does not invoke a function.
  * @param moves Present only in the response to a seek to a time.
  */
-@Kind("KafkaQueue")
+@ResourceKind("KafkaQueue")
 public record QueueData(
         @Ref("Warning") Optional<String> warning,
         Metadata metadata,
@@ -31,7 +31,7 @@ public record QueueData(
         @Range(min = 0) long waiting,
         @Nullable Long lagSeconds,
         int retryBackoffMs,
-        List<QueuePartition> partitions,
+        List<QueuePartitionData> partitions,
         @Nullable QueueFunctionData function,
         @OmitEmpty List<Move> moves)
         implements Resource {}

@@ -9,6 +9,6 @@ import java.util.Map;
  * @param unlistedQueues For each group that the caller may describe, the number of queues that this page omits because
  *     the caller may not describe their topics. The last page can therefore be empty.
  */
-@Kind("KafkaQueueList")
+@ResourceKind("KafkaQueueList")
 public record QueueList(ListMetadata metadata, List<QueueNameData> data, Map<String, Integer> unlistedQueues)
         implements ResourceList<QueueNameData> {}

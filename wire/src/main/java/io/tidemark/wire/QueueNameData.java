@@ -1,6 +1,6 @@
 package io.tidemark.wire;
 
 /** A queue in a list. */
-@Kind("KafkaQueueName")
+@ResourceKind("KafkaQueueName")
 public record QueueNameData(Metadata metadata, String clusterId, String topicName, String groupId)
         implements Resource {}

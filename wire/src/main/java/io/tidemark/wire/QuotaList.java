@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param throttled The clients that the responding server has throttled in the last hour, limited to the latest 100 for
  *     each kind of quota.
  */
-@Kind("QuotaList")
+@ResourceKind("QuotaList")
 public record QuotaList(ListMetadata metadata, List<QuotaData> data, List<Throttled> throttled)
         implements ResourceList<QuotaData> {
     /**

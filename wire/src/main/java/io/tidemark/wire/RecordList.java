@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param nextOffset The offset for the next fetch.
  */
-@Kind("KafkaRecordList")
+@ResourceKind("KafkaRecordList")
 public record RecordList(
         @Offset long highWatermark,
         @Offset long lastStableOffset,

@@ -40,7 +40,7 @@ import java.util.Optional;
  *     {@code max_parallel}.
  * @param splits Present only in a plan. They are sorted by partition, and within a partition in the order of the read.
  */
-@Kind("KafkaRecordPage")
+@ResourceKind("KafkaRecordPage")
 public record RecordPage(
         Optional<String> nextPageToken,
         @OmitEmpty boolean caughtUp,
@@ -63,7 +63,7 @@ public record RecordPage(
         @OmitEmpty List<SplitData> splits)
         implements Resource, ReadProgress {
     /** The fields that a plan has, in their order. */
-    @Kind("KafkaRecordPage")
+    @ResourceKind("KafkaRecordPage")
     public record Plan(
             Optional<String> nextPageToken,
             @OmitEmpty boolean caughtUp,

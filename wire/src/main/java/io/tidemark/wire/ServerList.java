@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param version The release of the responding server, as printed by {@code tidemark --version}.
  * @param certificateExpiry When the responding server's certificate expires. Absent without TLS.
  */
-@Kind("ServerList")
+@ResourceKind("ServerList")
 public record ServerList(
         ListMetadata metadata,
         List<ServerList.Server> data,

@@ -18,7 +18,7 @@ import java.util.Optional;
  *     {@code next_page_token} covers it.
  */
 public record SplitData(
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         @Offset long fromOffset,
         @Offset long toOffset,
         @Range(min = 0) long bytes,

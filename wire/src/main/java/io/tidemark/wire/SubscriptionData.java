@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     may still be running.
  * @param moves Present only in the response to a seek to a time.
  */
-@Kind("KafkaSubscription")
+@ResourceKind("KafkaSubscription")
 public record SubscriptionData(
         @Ref("Warning") Optional<String> warning,
         Metadata metadata,

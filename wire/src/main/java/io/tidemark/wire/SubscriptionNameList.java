@@ -3,7 +3,7 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** The subscriptions of all topics that the caller may read. */
-@Kind("SubscriptionNameList")
+@ResourceKind("SubscriptionNameList")
 public record SubscriptionNameList(ListMetadata metadata, List<SubscriptionNameList.Name> data)
         implements ResourceList<SubscriptionNameList.Name> {
     /** Identifies a subscription. */

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param retryAt After a failure, the earliest time of the next attempt, in RFC 3339 format.
  */
 public record SubscriptionProgress(
-        @PartitionId int partitionId,
+        @PartitionNumber int partitionId,
         OpenEnum<SubscriptionState> state,
         long nextOffset,
         long lag,

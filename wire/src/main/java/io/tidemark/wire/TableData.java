@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextOffsets For each partition, the next offset to copy. Empty if {@code lag} is null.
  * @param endOffsets For each partition, the offset at which the table has no lag. Empty if {@code lag} is null.
  */
-@Kind("KafkaTable")
+@ResourceKind("KafkaTable")
 public record TableData(
         Metadata metadata,
         String clusterId,

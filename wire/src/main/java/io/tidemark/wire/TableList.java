@@ -3,5 +3,5 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** One page of Iceberg tables. */
-@Kind("KafkaTableList")
+@ResourceKind("KafkaTableList")
 public record TableList(ListMetadata metadata, List<TableData> data) implements ResourceList<TableData> {}

@@ -10,7 +10,7 @@ import java.util.List;
  *     none, and are only stored and returned.
  * @param synonyms All sources of a value for this config. The first one applies.
  */
-@Kind("KafkaTopicConfig")
+@ResourceKind("KafkaTopicConfig")
 public record TopicConfigData(
         Metadata metadata,
         String clusterId,

@@ -3,6 +3,6 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** All configs of a topic. */
-@Kind("KafkaTopicConfigList")
+@ResourceKind("KafkaTopicConfigList")
 public record TopicConfigList(ListMetadata metadata, List<TopicConfigData> data)
         implements ResourceList<TopicConfigData> {}

@@ -12,7 +12,7 @@ import java.util.Optional;
  *     stores replicate all data.
  * @param authorizedOperations Present only with {@code include_authorized_operations=true}.
  */
-@Kind("KafkaTopic")
+@ResourceKind("KafkaTopic")
 public record TopicData(
         Metadata metadata,
         String clusterId,

@@ -3,5 +3,5 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** One page of topics. */
-@Kind("KafkaTopicList")
+@ResourceKind("KafkaTopicList")
 public record TopicList(ListMetadata metadata, List<TopicData> data) implements ResourceList<TopicData> {}

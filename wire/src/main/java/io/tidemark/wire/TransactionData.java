@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param startTimestamp The start time of the open transaction, or null if none is open.
  * @param partitions The partitions of the open transaction.
  */
-@Kind("KafkaTransaction")
+@ResourceKind("KafkaTransaction")
 public record TransactionData(
         Metadata metadata,
         String clusterId,
@@ -22,5 +22,6 @@ public record TransactionData(
         List<Partition> partitions)
         implements Resource {
     /** A partition of a topic. */
-    public record Partition(String topicName, @PartitionId int partitionId) {}
+    public record Partition(
+            String topicName, @PartitionNumber int partitionId) {}
 }

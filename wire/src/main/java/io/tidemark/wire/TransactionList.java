@@ -3,6 +3,6 @@ package io.tidemark.wire;
 import java.util.List;
 
 /** One page of transactional ids. */
-@Kind("KafkaTransactionList")
+@ResourceKind("KafkaTransactionList")
 public record TransactionList(ListMetadata metadata, List<TransactionData> data)
         implements ResourceList<TransactionData> {}

@@ -62,7 +62,8 @@ public final class HttpErrorException extends RuntimeException {
 
     public static HttpErrorException unknownField(String where, String field, List<String> known) {
         return badRequest(
-                where + " has an unknown field \"" + field + "\". The allowed fields are " + String.join(", ", known) + ".",
+                where + " has an unknown field \"" + field + "\". The allowed fields are " + String.join(", ", known)
+                        + ".",
                 ErrorDetails.ofField(ErrorName.UNKNOWN_FIELD, field, Optional.empty()));
     }
 

@@ -2,7 +2,7 @@ package io.tidemark.api.http;
 
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.route.RequiredPermission;
-import io.tidemark.api.route.RequiredPermission.Right;
+import io.tidemark.api.route.RequiredPermission.Permission;
 import io.tidemark.common.KafkaError;
 import io.tidemark.common.KafkaErrorDetails;
 import io.tidemark.common.ResultOrError;
@@ -25,14 +25,14 @@ public record PermissionChecker(Caller caller) {
         permission.also().ifPresent(also -> requireOneOf(also.anyOf(), found));
     }
 
-    private void requireOneOf(List<Right> permissions, RouteMatch.Found found) {
+    private void requireOneOf(List<Permission> permissions, RouteMatch.Found found) {
         if (permissions.isEmpty()
                 || permissions.stream()
                         .skip(1)
                         .anyMatch(other -> allows(other.operation(), other.type(), nameIn(found, other.type())))) {
             return;
         }
-        Right usual = permissions.get(0);
+        Permission usual = permissions.get(0);
         require(usual.operation(), usual.type(), nameIn(found, usual.type()));
     }
 

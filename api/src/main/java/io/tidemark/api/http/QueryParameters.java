@@ -49,7 +49,9 @@ public final class QueryParameters {
             if (!known.contains(name)) {
                 throw HttpErrorException.badRequest("The query parameter \"" + ErrorTextShortener.text(name)
                         + "\" is unknown. "
-                        + (known.isEmpty() ? "This route has no query parameters." : "The allowed parameters are " + String.join(", ", known) + "."));
+                        + (known.isEmpty()
+                                ? "This route has no query parameters."
+                                : "The allowed parameters are " + String.join(", ", known) + "."));
             }
             if (parsed.values.putIfAbsent(name, value) != null) {
                 throw HttpErrorException.badRequest("The query parameter " + name + " is given more than once.");

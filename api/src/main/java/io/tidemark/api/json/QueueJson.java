@@ -14,7 +14,7 @@ import io.tidemark.wire.QueueData;
 import io.tidemark.wire.QueueFunctionData;
 import io.tidemark.wire.QueueList;
 import io.tidemark.wire.QueueNameData;
-import io.tidemark.wire.QueuePartition;
+import io.tidemark.wire.QueuePartitionData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +68,8 @@ public final class QueueJson {
                 moves);
     }
 
-    private static QueuePartition partition(QueueStatus.Partition status, Optional<Duration> age) {
-        return new QueuePartition(
+    private static QueuePartitionData partition(QueueStatus.Partition status, Optional<Duration> age) {
+        return new QueuePartitionData(
                 status.partition(),
                 status.startOffset(),
                 status.lag(),

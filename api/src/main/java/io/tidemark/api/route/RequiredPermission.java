@@ -24,10 +24,12 @@ public enum RequiredPermission {
     WRITE_TOPIC(AclOperation.WRITE, ResourceType.TOPIC),
     ALTER_TOPIC(AclOperation.ALTER, ResourceType.TOPIC),
     ALTER_TOPIC_OR_CLUSTER(List.of(
-            new Right(AclOperation.ALTER, ResourceType.TOPIC), new Right(AclOperation.ALTER, ResourceType.CLUSTER))),
+            new Permission(AclOperation.ALTER, ResourceType.TOPIC),
+            new Permission(AclOperation.ALTER, ResourceType.CLUSTER))),
     DELETE_TOPIC(AclOperation.DELETE, ResourceType.TOPIC),
     DELETE_TOPIC_OR_CLUSTER(List.of(
-            new Right(AclOperation.DELETE, ResourceType.TOPIC), new Right(AclOperation.DELETE, ResourceType.CLUSTER))),
+            new Permission(AclOperation.DELETE, ResourceType.TOPIC),
+            new Permission(AclOperation.DELETE, ResourceType.CLUSTER))),
     DESCRIBE_TOPIC_CONFIGS(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC),
     ALTER_TOPIC_CONFIGS(AclOperation.ALTER_CONFIGS, ResourceType.TOPIC),
     DESCRIBE_GROUP(AclOperation.DESCRIBE, ResourceType.GROUP),
@@ -44,10 +46,10 @@ public enum RequiredPermission {
     ALTER_CLUSTER_CONFIGS(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER);
 
     /** An operation on the resource of this type that the path names. */
-    public record Right(AclOperation operation, ResourceType type) {}
+    public record Permission(AclOperation operation, ResourceType type) {}
 
     @SuppressWarnings("ImmutableEnumChecker") // the list comes from List.of
-    private final List<Right> anyOf;
+    private final List<Permission> anyOf;
 
     @SuppressWarnings("ImmutableEnumChecker") // an enum in an Optional
     private final Optional<RequiredPermission> also;
@@ -57,10 +59,10 @@ public enum RequiredPermission {
     }
 
     RequiredPermission(AclOperation operation, ResourceType type) {
-        this(List.of(new Right(operation, type)));
+        this(List.of(new Permission(operation, type)));
     }
 
-    RequiredPermission(List<Right> anyOf) {
+    RequiredPermission(List<Permission> anyOf) {
         this.anyOf = anyOf;
         this.also = Optional.empty();
     }
@@ -71,7 +73,7 @@ public enum RequiredPermission {
     }
 
     /** Returns the permissions of which the caller needs one before the handler runs; empty if it needs none. */
-    public List<Right> anyOf() {
+    public List<Permission> anyOf() {
         return anyOf;
     }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.tidemark.wire.Kind;
 import io.tidemark.wire.MaxItems;
 import io.tidemark.wire.OmitEmpty;
 import io.tidemark.wire.OpenEnum;
@@ -14,6 +13,7 @@ import io.tidemark.wire.Range;
 import io.tidemark.wire.RecordShape;
 import io.tidemark.wire.Ref;
 import io.tidemark.wire.Request;
+import io.tidemark.wire.ResourceKind;
 import io.tidemark.wire.Schema;
 import io.tidemark.wire.Streamed;
 import io.tidemark.wire.WireJson;
@@ -102,7 +102,7 @@ final class OpenApiSchemas {
     private ObjectNode object(Class<?> type) {
         ArrayNode required = YAML.createArrayNode();
         ObjectNode properties = YAML.createObjectNode();
-        Kind kind = type.getAnnotation(Kind.class);
+        ResourceKind kind = type.getAnnotation(ResourceKind.class);
         if (kind != null) {
             required.add("kind");
             properties.putObject("kind").put("const", kind.value());

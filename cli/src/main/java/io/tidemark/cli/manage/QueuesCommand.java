@@ -21,7 +21,7 @@ import io.tidemark.wire.NewQueueFunction;
 import io.tidemark.wire.QueueData;
 import io.tidemark.wire.QueueFunctionData;
 import io.tidemark.wire.QueueList;
-import io.tidemark.wire.QueuePartition;
+import io.tidemark.wire.QueuePartitionData;
 import io.tidemark.wire.RiskyChange;
 import java.time.Duration;
 import java.util.List;
@@ -132,7 +132,8 @@ public final class QueuesCommand implements Runnable {
                 listing.print(List.of(function), "last_error_time", "last_error");
             }
         }
-        long dead = queue.partitions().stream().mapToLong(QueuePartition::dead).sum();
+        long dead =
+                queue.partitions().stream().mapToLong(QueuePartitionData::dead).sum();
         if (dead > 0) {
             listing.note("Records waiting to be written to the dead-letter topic: " + dead
                     + ". If this number does not go down, that topic is rejecting them."
@@ -220,7 +221,7 @@ public final class QueuesCommand implements Runnable {
 
     private static long countSkippedOffsets(ApiClient api, QueueData queue) {
         Map<Integer, Long> starts = queue.partitions().stream()
-                .collect(Collectors.toMap(QueuePartition::partitionId, QueuePartition::startOffset));
+                .collect(Collectors.toMap(QueuePartitionData::partitionId, QueuePartitionData::startOffset));
         return PartitionRange.of(api, queue.topicName(), Optional.empty()).stream()
                 .mapToLong(range -> range.sizeBefore(starts.getOrDefault(range.partition(), 0L)))
                 .sum();

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares the fields of each request body in docs/openapi.yaml with those that its route allows. */
 @Exhaustive
 final class RequestBodiesIT {
-    private static final Pattern ALLOWED = Pattern.compile("unknown field [^.]*\\. The allowed fields are ([\\w, ]+)\\.");
+    private static final Pattern ALLOWED =
+            Pattern.compile("unknown field [^.]*\\. The allowed fields are ([\\w, ]+)\\.");
 
     private final OpenApiChecker description = new OpenApiChecker();
 

@@ -35,7 +35,9 @@ import org.jspecify.annotations.Nullable;
  * next leader.
  */
 record GroupOffsetCarrier(LogRepair.Stores restored, TopicAdmin topics, InternalTopicWriter writer) {
-    /** Below the topic's limit of 1 MB, and above the largest offset record, whose three strings have 32 KiB at most. */
+    /**
+     * Below the topic's limit of 1 MB, and above the largest offset record, whose three strings have 32 KiB at most.
+     */
     private static final int BATCH_BYTES = 256 << 10;
 
     /** No server has this id. */

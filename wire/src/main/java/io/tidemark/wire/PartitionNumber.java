@@ -9,4 +9,4 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @Ref("PartitionId")
-public @interface PartitionId {}
+public @interface PartitionNumber {}

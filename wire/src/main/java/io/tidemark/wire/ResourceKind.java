@@ -8,6 +8,6 @@ import java.lang.annotation.Target;
 /** Gives the value of the field {@code kind} of a {@link Resource}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-public @interface Kind {
+public @interface ResourceKind {
     String value();
 }

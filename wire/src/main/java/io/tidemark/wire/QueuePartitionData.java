@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code docs/reference/delivery.md#lag-metrics}. It is 0 if there is no lag, and null if the record could not be
  *     read.
  */
-public record QueuePartition(
-        @PartitionId int partitionId,
+public record QueuePartitionData(
+        @PartitionNumber int partitionId,
         long startOffset,
         long lag,
         long held,
