@@ -13,7 +13,6 @@ import { addressOf } from "./view.js";
 /**
  * @typedef {Pick<Subscription, "topic_name" | "subscription_name">} Names
  * @typedef {NonNullable<Subscription["redrive"]>} Redrive
- * @typedef {Subscription & Required<Pick<Subscription, "pending_dead_letters">>} Owner
  */
 
 /** @type {(subscription: Names) => string} */
@@ -32,7 +31,7 @@ export function ownerOf(topic) {
 /**
  * Returns the URL of the dead letters that no redrive has sent yet, or undefined if there are none.
  *
- * @type {(subscription: Owner) => Promise<string | undefined>}
+ * @type {(subscription: Subscription) => Promise<string | undefined>}
  */
 export async function linkToPending(subscription) {
   if (!subscription.pending_dead_letters) {
@@ -47,13 +46,13 @@ export async function linkToPending(subscription) {
 /**
  * Returns the entries for the facts of a subscription.
  *
- * @param {Owner} subscription
+ * @param {Subscription} subscription
  * @param {boolean} mayRead whether the user may read the dead-letter topic
  * @param {string | false | undefined} pendingLink
  */
 export function deadLetterFacts(subscription, mayRead, pendingLink) {
-  const { dead_letters: keepsLetters, pending_dead_letters: pending, redrive } = subscription;
-  if (!keepsLetters) {
+  const { dead_letters: keepsDeadLetters, pending_dead_letters: pending, redrive } = subscription;
+  if (!keepsDeadLetters) {
     return [["Dead letters", "off, so a record that fails blocks its partition"]];
   }
   const topic = deadLetterTopic(subscription);
@@ -72,7 +71,7 @@ function redriveText({ state, lag, failed_again: failed }) {
   return failed ? `${progress}. In all redrives, ${count(failed, "dead letter")} failed again` : progress;
 }
 
-/** @type {(subscription: Owner, path: string, after: () => unknown) => void} */
+/** @type {(subscription: Subscription, path: string, after: () => unknown) => void} */
 export function askToRedrive(subscription, path, after) {
   const pending = count(subscription.pending_dead_letters, "dead letter");
   ask({
