@@ -290,7 +290,8 @@ class Erase(Job):
         second = self.command("erase accounts --key a-17 --yes")
 
         self.assertIn("Wrote a tombstone to each of these partitions: [0, 1]", first)
-        self.assertEqual(re.findall(r"dead letters from (\S+) too", first), ["accounts.billing.dead", "dlq.auditors"])
+        topics = re.findall(r"also remove the key's dead letters from (\S+)\.", first)
+        self.assertEqual(topics, ["accounts.billing.dead", "dlq.auditors"])
         self.assertIn("already have a tombstone", second)
 
     def test_key_of_a_compacted_topic_gets_its_tombstone(self) -> None:
@@ -399,7 +400,7 @@ class Refusals(Job):
             ended = run(command, self.gateway.url)
 
             self.assertEqual(ended.returncode, 1, command)
-            self.assertIn(f"status 403: Forbidden. It has refused {method} {CLUSTER}{path}. ", ended.stdout)
+            self.assertIn(f"status 403: Forbidden. It rejected {method} {CLUSTER}{path}. ", ended.stdout)
         self.gateway.refused.clear()
         self.assertEqual(as_admin("GET", "/topics/orders/partitions/0")["log_start_offset"], 0)
 

@@ -65,10 +65,10 @@ expect 0 '"partitions_count":6' get ''
 
 # Terraform must not forget a change that has failed.
 sed -i 's/= 6$/= 5/' main.tf
-expect 1 'topics.orders:.*fewer' apply
-expect 1 'topics.orders:.*fewer' apply
+expect 1 'topics.orders:.*cannot be reduced' apply
+expect 1 'topics.orders:.*cannot be reduced' apply
 sed -i 's/= 5$/= 7\nallow = ["more_partitions"]/; /retention.ms/d' main.tf
-expect 0 'Apply complete.*topics_leftovers.*stays: config retention.ms=-1' apply
+expect 0 'Apply complete.*topics_leftovers.*left unchanged: config retention.ms=-1' apply
 expect 0 '"partitions_count":7' get ''
 
 calls=$(grep -c ^invoked "$copy/lambda")

@@ -49,7 +49,7 @@ def failed_future(_):
 
 @pytest.mark.parametrize(
     ("handler", "reason"),
-    [(lambda r: yields(r), "yield"), (failed_future, "late"), (lambda r: [failed_future(r)], "late")],
+    [(lambda r: yields(r), "generator"), (failed_future, "late"), (lambda r: [failed_future(r)], "late")],
 )
 def test_result_that_is_not_finished_does_not_count_as_handled(handler, reason):
     (failure,) = on_records(handler)(event())["batchItemFailures"]

@@ -373,7 +373,7 @@ class SearchCommandsIT {
     @ParameterizedTest
     @ValueSource(strings = {"amount>5 and in or out=out", "city=Oslo and in or out=out"})
     void nameWithOrIsRefusedWithAdvice(String where) {
-        assertThat(run("read", "paid", "--where=" + where).err()).contains("must be in double quotes");
+        assertThat(run("read", "paid", "--where=" + where).err()).contains("needs double quotes");
     }
 
     @ParameterizedTest
