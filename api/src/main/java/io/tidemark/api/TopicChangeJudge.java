@@ -41,7 +41,8 @@ record TopicChangeJudge(
         boolean deletesRows = false;
         for (TopicConfigKey key : TopicConfigKeys.all()) {
             Optional<RequiredConfirmation> required = confirmationFor(key, after);
-            if (required.isPresent() && allowed.stream().noneMatch(required.get().allow()::is)) {
+            if (required.isPresent()
+                    && allowed.stream().noneMatch(required.get().allow()::is)) {
                 unconfirmed.add(required.get());
                 deletesRows |= key.effect() == TopicConfigKey.Effect.EXPIRES_ROWS;
             }
