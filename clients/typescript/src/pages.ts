@@ -62,6 +62,9 @@ export class Pages {
 
   /** If this fails, `fetch` makes the request itself, and so reports the error. */
   fetchAhead(request: Query): void {
+    if (this.#settings.signal?.aborted) {
+      return;
+    }
     const over = new AbortController();
     const end = (): void => over.abort();
     this.#settings.signal?.addEventListener("abort", end, { signal: over.signal });
