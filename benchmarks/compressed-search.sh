@@ -1,41 +1,30 @@
 #!/usr/bin/env bash
-# Prints the time, the CPU time and the allocated bytes with which a function searches compressed batches, beside those of release 0.10.0.
+# Prints the time, the CPU time and the allocated bytes with which a function searches compressed batches.
 # Kafka's producer writes lines of JSON with 300 bytes: 3 to 5 in a batch, and in full batches. Then function.zip searches them, as in
-# functions.sh. Needs Linux with taskset, moto, the git history, and no AWS account.
+# functions.sh. Needs Linux with taskset, moto, and no AWS account.
 #
-# usage: benchmarks/compressed-search.sh [PAIRS [RELEASE]]     default: 3, and the folder that ".ci/build-release 0.10.0" prints
+# usage: benchmarks/compressed-search.sh [ROUNDS]     default: 3
 #
 #   FUNCTION_OPTIONS    more options for their JVM, such as a profiler
 #   NO_BUILD            set it if functions/target has the package and test-classpath
 set -euo pipefail
-pairs=${1:-3}
-if [[ ! $pairs =~ ^[1-9][0-9]*$ ]]; then
+rounds=${1:-3}
+if [[ ! $rounds =~ ^[1-9][0-9]*$ ]]; then
     sed -n '2,/^set /s/^# \{0,1\}//p' "$0" >&2
     exit 2
 fi
-release=${2:+$(realpath -e "$2")}
 cd "$(dirname "$0")/.."
-# shellcheck source=/dev/null
-. benchmarks/pairs.sh
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-release=${release:-$(.ci/build-release 0.10.0)}
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 
-peer=$release/functions/target/function.zip
-if [ ! -f "$peer" ]; then
-    # Others share the folder of the release, so build in a copy.
-    cp -a "$release" "$directory/release"
-    (cd "$directory/release" && ./mvnw -q -B -DskipTests package -pl functions -am >&2)
-    peer=$directory/release/functions/target/function.zip
-fi
 [ -n "${NO_BUILD:-}" ] ||
     ./mvnw -q -B -DskipTests verify dependency:build-classpath -Dmdep.outputFile=target/test-classpath -pl functions -am >&2
 classpath=functions/target/classes:functions/target/test-classes:$(cat functions/target/test-classpath)
 
-# The server of the release writes the log, so that both packages can read it.
+# A local server writes the log, which the benchmark then copies into the emulator.
 (
-    "$release/tidemark" local --data "$directory/data" --port 0 --kafka-port 0 --maintenance-interval off >"$directory/log" 2>&1 &
+    ./tidemark local --data "$directory/data" --port 0 --kafka-port 0 --maintenance-interval off >"$directory/log" 2>&1 &
     trap 'kill $!; wait' EXIT
     until grep -qs 'for Kafka clients, at .* ' "$directory/log"; do
         kill -0 $!
@@ -43,7 +32,7 @@ classpath=functions/target/classes:functions/target/test-classes:$(cat functions
     done
     url=$(sed -n 's/^Tidemark is ready at \([^ ]*\) .*/\1/p' "$directory/log")
     for topic in zstd-small lz4-small zstd-full; do
-        "$release/tidemark" topics create $topic --partitions 1 -c retention.ms=-1 --url "$url" >&2
+        ./tidemark topics create $topic --partitions 1 -c retention.ms=-1 --url "$url" >&2
     done
     "$java" -cp "$classpath" io.tidemark.functions.shipped.ProducedOrders \
         "$(sed -n 's/.*for Kafka clients, at \([^ ]*\) .*/\1/p' "$directory/log")" >&2
@@ -55,5 +44,5 @@ classpath=functions/target/classes:functions/target/test-classes:$(cat functions
     # shellcheck source=/dev/null
     . system-tests/shared/start-emulator
     "$java" "-Dfunction.options=${FUNCTION_OPTIONS:-}" -cp "$classpath" io.tidemark.functions.shipped.CompressedSearchBenchmark \
-        functions/target "$directory/data" "$pairs" functions/target/function.zip "$peer" | table
+        functions/target "$directory/data" "$rounds" functions/target/function.zip
 )

@@ -27,8 +27,8 @@ import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
 /**
- * Measures how two packages of the functions search {@link ProducedOrders}, as Lambda runs them: on one core, and behind the
- * assumed network. Prints pairs for the {@code table} of pairs.sh. {@code benchmarks/compressed-search.sh} starts it.
+ * Measures how the functions search {@link ProducedOrders}, as Lambda runs them: on one core, and behind the assumed
+ * network. {@code benchmarks/compressed-search.sh} starts it.
  */
 public final class CompressedSearchBenchmark {
     private static final int READS = 3;
@@ -37,7 +37,7 @@ public final class CompressedSearchBenchmark {
     private final PackagedFunction function;
     private final ThreadMXBean threads;
 
-    /** The mean of the reads, for each "ROW TAB UNIT". */
+    /** The mean of the reads, for each row. */
     private final Map<String, Double> figures = new LinkedHashMap<>();
 
     private CompressedSearchBenchmark(SampleDeployment sample, PackagedFunction function, ThreadMXBean threads) {
@@ -46,26 +46,26 @@ public final class CompressedSearchBenchmark {
         this.threads = threads;
     }
 
-    /** @param arguments the build directory of this module, the data directory, the pairs, our package, and its peer */
+    /** @param arguments the build directory of this module, the data directory, the rounds, and the package */
     public static void main(String[] arguments) throws IOException, InterruptedException, AttachNotSupportedException {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
-        List<DeploymentPackage> packages = new ArrayList<>();
-        for (String file : List.of(arguments[3], arguments[4])) {
-            packages.add(DeploymentPackage.unpack(Path.of(arguments[0]), Path.of(file)));
-        }
+        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of(arguments[0]), Path.of(arguments[3]));
+        Map<String, List<Double>> rounds = new LinkedHashMap<>();
         try (SampleDeployment sample = new SampleDeployment()) {
             sample.copyFrom(Path.of(arguments[1]));
             for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
-                Map<String, Double> first = measure(sample, packages.get(round % 2));
-                Map<String, Double> second = measure(sample, packages.get(1 - round % 2));
-                Map<String, Double> peer = round % 2 == 0 ? second : first;
-                (round % 2 == 0 ? first : second)
-                        .forEach((row, ours) ->
-                                System.out.printf(Locale.ROOT, "%s\t%.1f\t%.1f%n", row, ours, peer.get(row)));
+                measure(sample, shipped)
+                        .forEach((row, figure) -> rounds.computeIfAbsent(row, _ -> new ArrayList<>())
+                                .add(figure));
             }
         }
+        System.out.println("| what | median |\n|---|---|");
+        rounds.forEach((row, figures) -> {
+            double median = figures.stream().sorted().toList().get(figures.size() / 2);
+            System.out.printf(Locale.ROOT, "| %s | %.1f |%n", row, median);
+        });
     }
 
     @SuppressWarnings("BanJNDI") // the address is that of our own child process
@@ -107,11 +107,11 @@ public final class CompressedSearchBenchmark {
                 Map<Path, Long> cpu = cpuNanos();
                 long startNanos = System.nanoTime();
                 searchRest(path, query.deepCopy());
-                add(orders, "time for a MB\tmicroseconds", (System.nanoTime() - startNanos) / 1e3 / orders.megabytes());
-                add(orders, "CPU time for a MB\tmicroseconds", growth(cpu, cpuNanos()) / 1e3 / orders.megabytes());
+                add(orders, "elapsed ms per MB", (System.nanoTime() - startNanos) / 1e6 / orders.megabytes());
+                add(orders, "CPU ms per MB", growth(cpu, cpuNanos()) / 1e6 / orders.megabytes());
                 if (orders.hasSmallBatches()) {
                     double batches = (double) orders.records() / Orders.MEAN_OF_SMALL_BATCHES;
-                    add(orders, "allocated for a batch\tbytes", growth(bytes, allocatedBytes()) / batches);
+                    add(orders, "bytes allocated per batch", growth(bytes, allocatedBytes()) / batches);
                 }
             }
         });
@@ -126,8 +126,8 @@ public final class CompressedSearchBenchmark {
         }
     }
 
-    private void add(Orders orders, String rowAndUnit, double figure) {
-        figures.merge(orders.topic() + ", " + rowAndUnit, figure / READS, Double::sum);
+    private void add(Orders orders, String row, double figure) {
+        figures.merge(orders.topic() + ", " + row, figure / READS, Double::sum);
     }
 
     private Map<Long, Long> allocatedBytes() {

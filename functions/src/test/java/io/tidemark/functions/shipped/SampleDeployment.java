@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
@@ -134,7 +135,9 @@ final class SampleDeployment implements AutoCloseable {
         }
     }
 
+    /** Returns an order whose random ids make it about as compressible as a line of a service log. */
     static String order(int number) {
+        Random random = new Random(number);
         String start = """
                 {"id":%d,"customer":"customer-%d","time":"%s","city":"%s","paid":true,"total":%d.95,\
                 "items":[{"product":"product-%d","count":2}],"note":\"""".formatted(
@@ -144,11 +147,10 @@ final class SampleDeployment implements AutoCloseable {
                         number == 11 ? RARE_CITY : CITIES.get(number % CITIES.size()),
                         number % 500,
                         number % 97);
-        return start
-                + "Leave it at the door, or ring twice. "
-                        .repeat(4)
-                        .substring(0, VALUE_BYTES - 2 - Bytes.utf8(start).size())
-                + "\"}";
+        String note =
+                "Parcel %016x, trace %016x%016x. ".formatted(random.nextLong(), random.nextLong(), random.nextLong())
+                        + "Leave it at the door, or ring twice. ".repeat(2);
+        return start + note.substring(0, VALUE_BYTES - 2 - Bytes.utf8(start).size()) + "\"}";
     }
 
     void configure(String topic, String config, String value) {
