@@ -497,6 +497,25 @@ paths:
         partitions.
 
         The producer fields (`producer_id` and so on) go in the first object or in request headers.
+
+        With `Content-Type: application/octet-stream`, the body has the same records in binary form, which is faster.
+        It is limited to 4,500,000 bytes after decompression. All numbers are signed and big-endian, and `bytes` is an
+        int32 length followed by that many bytes. The length -1 means null.
+
+            body:    int32 record count (1 to 5,000), and that many records
+            record:  int32 partition (-1: chosen as without `partition_id`)
+                     int64 timestamp in epoch milliseconds (-1: the current time)
+                     bytes key
+                     bytes value
+                     int32 header count (0 to 1,000), and that many headers
+            header:  bytes name (UTF-8, not null)
+                     bytes value
+
+        A binary record is validated and stored exactly like a JSON record with the type `BINARY` and a numeric
+        timestamp, and a retry with the same idempotency key can use either form. Records that the API must encode with
+        a schema need JSON. The producer fields go in request headers. If all records are stored, the response is one
+        `StoredRuns` document instead of the delivery reports. Every other response is the same as for JSON. A malformed
+        body gets status 400, and stores nothing.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -509,13 +528,19 @@ paths:
           application/json:
             schema:
               $ref: "#/components/schemas/ProduceRecord"
+          application/octet-stream:
+            schema: {type: string, format: binary}
       responses:
         "200":
-          description: JSON lines, with one delivery report per record. The schema describes a single line.
+          description: |
+            For a JSON body, JSON lines with one delivery report per record. The schema describes a single line. For a
+            binary body, the runs of offsets.
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/RecordReport"
+                oneOf:
+                  - $ref: "#/components/schemas/RecordReport"
+                  - $ref: "#/components/schemas/StoredRuns"
         "400": {$ref: "#/components/responses/RecordsRefused"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/RecordsRefused"}
@@ -7022,6 +7047,45 @@ components:
         page_token:
           description: Absent for the remainder of a partition that has not been split yet. The plan's `next_page_token` covers it.
           type: string
+      additionalProperties: false
+    StoredRun:
+      description: Records of one request that have consecutive offsets in a partition.
+      type: object
+      required:
+        - partition_id
+        - offset
+        - record_count
+      properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          description: The offset of the first record.
+          $ref: "#/components/schemas/Offset"
+        record_count:
+          type: integer
+          minimum: 1
+        repeated:
+          description: True if an earlier request with the same idempotency key or sequence number stored these records.
+          type: boolean
+      additionalProperties: false
+    StoredRuns:
+      description: Where the records of a binary produce request have been stored.
+      type: object
+      required:
+        - runs
+      properties:
+        runs:
+          description: "The runs of each partition, in request order. The records for one partition fill its runs one by one."
+          type: array
+          items:
+            $ref: "#/components/schemas/StoredRun"
+        partition_ids:
+          description: "The partition of each record, in request order. Absent if all records have the same partition."
+          type: array
+          items:
+            type: integer
       additionalProperties: false
     SubjectVersion:
       description: "A version of a subject, with its schema."

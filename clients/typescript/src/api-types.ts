@@ -1032,6 +1032,19 @@ export type StoredRecord = {
   repeated?: Repeated;
 };
 
+export type StoredRun = {
+  warning?: Warning;
+  partition_id: PartitionId;
+  offset: Offset;
+  record_count: number;
+  repeated?: boolean;
+};
+
+export type StoredRuns = {
+  runs: StoredRun[];
+  partition_ids?: number[];
+};
+
 export type SubjectVersion = {
   warning?: string;
   subject: string;

@@ -9,10 +9,13 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.IdempotenceAndTransactionFields;
+import io.tidemark.api.json.NewRecordJson;
 import io.tidemark.api.json.ProduceReplyJson;
 import io.tidemark.api.json.ProduceRequestJson;
 import io.tidemark.api.json.ProduceResults;
+import io.tidemark.api.json.StoredRunsJson;
 import io.tidemark.api.json.WriteConditionJson;
+import io.tidemark.api.route.MediaType;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.produce.BatchAppendResult;
@@ -21,6 +24,7 @@ import io.tidemark.produce.ConditionalProduceService;
 import io.tidemark.produce.ConditionalWriteOutcome;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.produce.ProduceRecordsRequest.RecordWithPartition;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordProduceService.OnInvalid;
 import io.tidemark.produce.WriteCondition;
@@ -38,7 +42,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** HTTP operations that append records, which are sent as JSON or as a batch of Kafka. */
+/** HTTP operations that append records, which are sent as JSON, in binary form, or as a Kafka record batch. */
 record ProduceRoutes(
         RecordAppender appender,
         ConditionalProduceService conditionalWrites,
@@ -60,13 +64,35 @@ record ProduceRoutes(
 
     private ApiReply records(ApiRequest request) {
         TopicName topic = request.topic();
+        if (MediaType.OCTETS.isNamedBy(request.header("content-type").orElse(""))) {
+            return binaryRecords(request, topic);
+        }
         try (ProduceEncoder encoder = encoders.apply(request)) {
             ProduceRequestJson body = ProduceRequestJson.readStream(request, clock.millis(), encoder);
-            ProduceResults results = append(request, body, OnInvalid.APPEND_NOTHING);
+            ProduceResults results = append(request, body.toRequest(topic), OnInvalid.APPEND_NOTHING);
             appender.count(request.invocation(), results);
-            int status = results.error().map(HttpError::status).orElse(200);
-            return ApiReply.json(status, replyJson(topic, results).stream(body.records()));
+            return reportForEach(topic, body.records(), results);
         }
+    }
+
+    /** Only a failure gets a report for each record, because those reports cost more than the append. */
+    private ApiReply binaryRecords(ApiRequest request, TopicName topic) {
+        List<RecordWithPartition> records = BinaryProduceRequest.read(request.body(), clock.millis());
+        ProduceResults results = append(
+                request,
+                IdempotenceAndTransactionFields.ofHeaders(request).toRequest(topic, records),
+                OnInvalid.APPEND_NOTHING);
+        appender.count(request.invocation(), results);
+        if (results.storedCount() < records.size()) {
+            return reportForEach(
+                    topic, records.stream().map(NewRecordJson::ofBinary).toList(), results);
+        }
+        return ApiReply.json(200, StoredRunsJson.of(results, appender.retentionWarning(topic)));
+    }
+
+    private ApiReply reportForEach(TopicName topic, List<NewRecordJson> records, ProduceResults results) {
+        int status = results.error().map(HttpError::status).orElse(200);
+        return ApiReply.json(status, replyJson(topic, results).stream(records));
     }
 
     private ApiReply recordsBatch(ApiRequest request) {
@@ -75,7 +101,7 @@ record ProduceRoutes(
             if (body.condition().isPresent()) {
                 return conditionalBatch(request, body, body.condition().get());
             }
-            return batchReply(request, body, append(request, body, OnInvalid.APPEND_OTHERS));
+            return batchReply(request, body, append(request, body.toRequest(request.topic()), OnInvalid.APPEND_OTHERS));
         }
     }
 
@@ -113,8 +139,8 @@ record ProduceRoutes(
     }
 
     /** A request that stored nothing, for a temporary reason, gets one error in place of its reports. */
-    private ProduceResults append(ApiRequest request, ProduceRequestJson body, OnInvalid onInvalid) {
-        ProduceResults results = appender.append(request, body.toRequest(request.topic()), onInvalid);
+    private ProduceResults append(ApiRequest request, ProduceRecordsRequest records, OnInvalid onInvalid) {
+        ProduceResults results = appender.append(request, records, onInvalid);
         Optional<HttpError> error = results.error();
         if (error.isPresent() && error.get().status() == UNAVAILABLE) {
             throw new HttpErrorException(error.get());

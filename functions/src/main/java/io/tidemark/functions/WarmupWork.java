@@ -40,6 +40,12 @@ import java.util.function.Consumer;
  */
 record WarmupWork(Runnable usual, Runnable rare) {
     private static final String OCTETS = "application/octet-stream";
+
+    /** A write as the clients send it: one record with the key "k", the value "tea" and the header "h". */
+    private static final Bytes BINARY_RECORDS = Bytes.wrap(HexFormat.of()
+            .parseHex("00000001" + "ffffffff" + "ffffffffffffffff" + "000000016b" + "00000003746561" + "00000001"
+                    + "0000000168" + "00000000"));
+
     private static final String FILTERS = """
             [{"value":{"text":["rare",{"prefix":"a"},{"suffix":"b"},{"wildcard":"c*d"},{"equals-ignore-case":"e"}]}},
              {"key":[{"anything-but":["f"]}],"value":{"id":[7,{"numeric":["<",2]}]},"headers":{"h":[{"exists":true}]}}]""";
@@ -73,6 +79,8 @@ record WarmupWork(Runnable usual, Runnable rare) {
         return new WarmupWork(
                 () -> {
                     handler.accept(post(topic + "/records", log.records(1, 0)));
+                    handler.accept(withHeader(
+                            post(topic + "/records", BINARY_RECORDS), "idempotency-key", "b" + log.nextNumber()));
                     handler.accept(withHeader(
                             post(topic + "/values?key=k", "x".repeat(5_000)),
                             "idempotency-key",

@@ -14,10 +14,13 @@ public final class HttpLimits {
     public static final int MAX_BINARY_BYTES = MAX_CARRIED_BYTES / 4 * 3;
 
     /**
-     * Maximum number of records in a produce request that is a stream of JSON objects. The response has one result for
-     * each record, and must fit into Lambda's size limit.
+     * Maximum number of records in a produce request that is binary or a stream of JSON objects. The response can have one
+     * result for each record, and must fit into Lambda's size limit.
      */
     public static final int MAX_RECORDS = 5_000;
+
+    /** Maximum number of headers of one record in a produce request. */
+    public static final int MAX_RECORD_HEADERS = 1_000;
 
     /** Maximum number of JSON lines, or of OTLP's log records, in one request. Each needs memory, however small it is. */
     public static final int MAX_LOG_RECORDS = 100_000;

@@ -58,6 +58,11 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
                         Optional.empty(), description.put("type", type.orElse(RecordDataFormat.BINARY.name()))));
     }
 
+    static NewPayload binary(Bytes bytes) {
+        return new NewPayload(
+                Optional.of(bytes), StrictJsonMapper.object().put("type", RecordDataFormat.BINARY.name()));
+    }
+
     boolean hasSchema() {
         return description.has("schema_id");
     }

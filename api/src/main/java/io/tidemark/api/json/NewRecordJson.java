@@ -2,6 +2,7 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.common.Bytes;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.NewRecord;
@@ -28,8 +29,6 @@ public record NewRecordJson(
         List<String> warnings) {
     static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
 
-    private static final int MAX_HEADERS = 1_000;
-
     /** Base64 from an encoder has padding, or mixes upper and lower case. A typed word has neither. */
     private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z0-9/+]+|[A-Z0-9]+");
 
@@ -52,10 +51,17 @@ public record NewRecordJson(
                 key.flatMap(NewPayload::bytes),
                 value.flatMap(NewPayload::bytes),
                 headers(fields));
-        List<String> warnings =
-                headerDoubt(fields.list("headers", MAX_HEADERS)).stream().toList();
+        List<String> warnings = headerDoubt(fields.list("headers", HttpLimits.MAX_RECORD_HEADERS)).stream()
+                .toList();
         return new NewRecordJson(
                 new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value, warnings);
+    }
+
+    /** Returns a record of a binary body as if it had been sent as JSON, so that it gets the same report. */
+    public static NewRecordJson ofBinary(ProduceRecordsRequest.RecordWithPartition entry) {
+        NewRecord record = entry.record();
+        return new NewRecordJson(
+                entry, record.key().map(NewPayload::binary), record.value().map(NewPayload::binary), List.of());
     }
 
     /** Returns a warning for the first header whose value is valid base64 only by chance, such as "shop". */
@@ -104,7 +110,7 @@ public record NewRecordJson(
 
     private static List<RecordHeader> headers(JsonFieldReader record) {
         List<RecordHeader> headers = new ArrayList<>();
-        for (JsonNode node : record.list("headers", MAX_HEADERS)) {
+        for (JsonNode node : record.list("headers", HttpLimits.MAX_RECORD_HEADERS)) {
             String where = record.at("headers[" + headers.size() + "]");
             JsonFieldReader fields = JsonFieldReader.of(where, node, List.of("name", "value", "text"));
             headers.add(new RecordHeader(fields.required("name", fields.text("name")), headerValue(fields, where)));

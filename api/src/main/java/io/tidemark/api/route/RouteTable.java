@@ -104,7 +104,7 @@ public final class RouteTable {
 
     private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)
-                    .body(JSON),
+                    .body(JSON, OCTETS),
             onBothHosts("POST", TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch", WRITE_TOPIC)
                     .body(JSON),
             onBothHosts("POST", TOPIC + "/values", PRODUCE, "produceValue", WRITE_TOPIC)

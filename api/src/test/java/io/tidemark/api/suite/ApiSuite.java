@@ -8,6 +8,9 @@ public abstract class ApiSuite {
     class Admin extends AdminHandlerTest {}
 
     @Nested
+    class BinaryProduce extends BinaryProduceTest {}
+
+    @Nested
     class ConditionalWrites extends ConditionalWriteRoutesTest {}
 
     @Nested

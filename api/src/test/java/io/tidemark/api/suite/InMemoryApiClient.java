@@ -148,6 +148,7 @@ public final class InMemoryApiClient implements AutoCloseable {
                 .isEmpty();
         boolean hasJsonBody = route.get().consumes().contains(MediaType.JSON)
                 && !headers.containsKey("content-encoding")
+                && !MediaType.OCTETS.isNamedBy(headers.getOrDefault("content-type", ""))
                 && !type.equals(MediaType.PROTOBUF.value());
         if (response.status() < 300 && hasJsonBody) {
             for (JsonNode value : StrictJsonMapper.readSeveral(body, Integer.MAX_VALUE)) {

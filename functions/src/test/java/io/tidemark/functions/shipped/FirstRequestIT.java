@@ -40,6 +40,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @NeedsAws
 class FirstRequestIT {
+    /** One record with the value "tea", and no other fields. */
+    private static final byte[] BINARY_RECORDS =
+            HexFormat.of().parseHex("00000001" + "ff".repeat(16) + "00000003746561" + "00000000");
+
     private static final int MAX_CLASSES = 29;
 
     /** Topics that are named after the place of their first records. */
@@ -120,11 +124,13 @@ class FirstRequestIT {
         return switch (route) {
             case "produceRecords" ->
                 Stream.concat(
-                                Stream.of(10, 5_000)
-                                        .map(size -> "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(size)
-                                                + "\"}}"),
-                                withSchemas())
-                        .map(record -> post(empty + "/records", record));
+                        Stream.of(post(empty + "/records", BINARY_RECORDS)),
+                        Stream.concat(
+                                        Stream.of(10, 5_000)
+                                                .map(size -> "{\"value\":{\"type\":\"STRING\",\"data\":\""
+                                                        + "x".repeat(size) + "\"}}"),
+                                        withSchemas())
+                                .map(record -> post(empty + "/records", record)));
             case "produceRecordsBatch" -> posts("/records:batch", "{\"entries\":[{\"id\":\"a\"}]}", """
                     {"entries":[{"id":"a","key":{"type":"STRING","data":"new"}}],"condition":{"scope":"key","end_offset":0}}""");
             case "produceValue" ->

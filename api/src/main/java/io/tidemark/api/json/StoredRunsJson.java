@@ -1,0 +1,58 @@
+package io.tidemark.api.json;
+
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.wire.StoredRun;
+import io.tidemark.wire.StoredRuns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+
+/**
+ * Builds the response to a binary produce request whose records are all stored. The records of different partitions
+ * can alternate in a request, so runs are formed within each partition. That usually gives one run for each batch.
+ */
+public final class StoredRunsJson {
+    private StoredRunsJson() {}
+
+    /** @param retentionWarning gives the warning for a stored timestamp that is too old for the topic */
+    public static StoredRuns of(ProduceResults results, LongFunction<Optional<String>> retentionWarning) {
+        Map<Integer, List<RecordAppendResult>> byPartition = new TreeMap<>();
+        List<Integer> partitionIds = new ArrayList<>();
+        for (var result : results.all()) {
+            RecordAppendResult stored = HttpErrorConverter.valueOf(result);
+            partitionIds.add(stored.partition());
+            byPartition
+                    .computeIfAbsent(stored.partition(), _ -> new ArrayList<>())
+                    .add(stored);
+        }
+        List<StoredRun> runs = new ArrayList<>();
+        for (List<RecordAppendResult> records : byPartition.values()) {
+            int start = 0;
+            for (int end = 1; end <= records.size(); end++) {
+                if (end == records.size() || !continues(records.get(end - 1), records.get(end))) {
+                    runs.add(run(records.subList(start, end), retentionWarning));
+                    start = end;
+                }
+            }
+        }
+        return new StoredRuns(runs, byPartition.size() > 1 ? partitionIds : List.of());
+    }
+
+    private static boolean continues(RecordAppendResult previous, RecordAppendResult next) {
+        return next.offset() == previous.offset() + 1 && next.repeated() == previous.repeated();
+    }
+
+    private static StoredRun run(List<RecordAppendResult> records, LongFunction<Optional<String>> retentionWarning) {
+        RecordAppendResult first = records.getFirst();
+        long oldestMs = records.stream()
+                .mapToLong(RecordAppendResult::timestampMs)
+                .min()
+                .orElseThrow();
+        return new StoredRun(
+                retentionWarning.apply(oldestMs), first.partition(), first.offset(), records.size(), first.repeated());
+    }
+}
