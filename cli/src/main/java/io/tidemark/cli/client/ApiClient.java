@@ -201,7 +201,8 @@ public final class ApiClient implements Cluster {
     @Override
     public byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time) {
         ApiCall call = new ApiCall("POST", path, headers, Bytes.wrap(body), headers.containsKey(LineWriter.KEY_HEADER));
-        return reports(call.withHeader("Content-Type", "application/json"), lines);
+        String type = headers.getOrDefault("Content-Type", "application/json");
+        return reports(call.withHeader("Content-Type", type), lines);
     }
 
     @Override

@@ -268,7 +268,7 @@ public final class WriteCommand implements Callable<Integer> {
         if (waiting.size() == MAX_REQUEST_RECORDS || size > MAX_REQUEST_BYTES) {
             send();
         }
-        waiting.add(new Line(number, json, json.length()));
+        waiting.add(new Line(number, () -> json, json.length()));
         waitingBytes += json.length();
     }
 

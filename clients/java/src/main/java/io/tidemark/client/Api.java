@@ -110,9 +110,10 @@ final class Api implements Cluster {
                 timeout.plusMillis(waitMs));
     }
 
+    /** Adds JSON as the content type, unless the headers have one. */
     private static Map<String, String> ofJson(Map<String, String> headers) {
-        Map<String, String> all = new HashMap<>(headers);
-        all.putAll(JSON_BODY);
+        Map<String, String> all = new HashMap<>(JSON_BODY);
+        all.putAll(headers);
         return all;
     }
 

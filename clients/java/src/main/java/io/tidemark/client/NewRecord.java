@@ -2,6 +2,8 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.transport.BinaryRecord;
+import io.tidemark.client.transport.LineWriter.Content;
 import io.tidemark.client.transport.LineWriter.Line;
 import java.time.Instant;
 import java.util.Base64;
@@ -32,17 +34,33 @@ public final class NewRecord {
     }
 
     /** @param size about what the record needs in a batch */
-    record Encoded(String line, int size) {
+    record Encoded(Content content, int size) {
         Line numbered(long number) {
-            return new Line(number, line, size);
+            return new Line(number, content, size);
         }
     }
 
     /** A key or value that was read. A copy has its bytes, unless the program has changed it or a schema encodes it. */
     private record Read(Optional<byte[]> stored, Supplier<JsonNode> shown, BooleanSupplier isChanged, boolean isText) {}
 
-    /** A key or value in a request. */
-    private record Part(String json, int size, boolean needsTextHeader) {}
+    /** A key or value in a request: its bytes, or the JSON from which the API encodes it with a schema, or neither. */
+    private record Part(Optional<byte[]> stored, Optional<String> withSchema, boolean needsTextHeader) {
+        static final Part NONE = new Part(Optional.empty(), Optional.empty(), /* needsTextHeader= */ false);
+
+        int size() {
+            if (withSchema.isPresent()) {
+                return Values.utf8(withSchema.get()).length;
+            }
+            return stored.isPresent() ? stored.get().length : 0;
+        }
+
+        String json() {
+            if (stored.isPresent()) {
+                return "{\"type\":\"BINARY\",\"data\":\"" + Base64.getEncoder().encodeToString(stored.get()) + "\"}";
+            }
+            return withSchema.orElse("null");
+        }
+    }
 
     private NewRecord(@Nullable Object value, @Nullable Object key, ObjectNode others) {
         this.value = value;
@@ -100,20 +118,24 @@ public final class NewRecord {
     /** @throws IllegalArgumentException if the record cannot be written */
     Encoded encode(Encoding encoding) {
         Part ofValue = part(value, encoding.form(), encoding.subject());
-        StringBuilder line = new StringBuilder("{\"value\":").append(ofValue.json());
-        int size = FRAME_BYTES + ofValue.size();
-        if (key != null) {
-            Part ofKey = part(key, Form.AUTO, encoding.keySubject());
-            line.append(",\"key\":").append(ofKey.json());
-            size += ofKey.size();
-        }
+        Part ofKey = part(key, Form.AUTO, encoding.keySubject());
+        int size = FRAME_BYTES + ofValue.size() + ofKey.size();
         // The frame has room for the header of a text.
         if (others.has("headers")) {
             size += Values.utf8(others.toString()).length;
         }
         ObjectNode all = ofValue.needsTextHeader() ? header(Values.TEXT_HEADER, "").others : others;
-        String rest = all.isEmpty() ? "}" : "," + all.toString().substring(1);
-        return new Encoded(line.append(rest).toString(), size);
+        return new Encoded(content(ofKey, ofValue, all), size);
+    }
+
+    private static Content content(Part key, Part value, ObjectNode others) {
+        if (key.withSchema().isEmpty() && value.withSchema().isEmpty() && BinaryRecord.canExpress(others)) {
+            return BinaryRecord.of(key.stored().orElse(null), value.stored().orElse(null), others);
+        }
+        String keyField = key.equals(Part.NONE) ? "" : ",\"key\":" + key.json();
+        String rest = others.isEmpty() ? "}" : "," + others.toString().substring(1);
+        String line = "{\"value\":" + value.json() + keyField + rest;
+        return () -> line;
     }
 
     /** Returns the record as it was when it was encoded. The program may have used its objects for the next one. */
@@ -138,7 +160,7 @@ public final class NewRecord {
     /** Returns the fields that a read would give for this record. */
     JsonNode asRead(long offset, int deliveryCount) {
         ObjectNode fields = Json.object().put("partition_id", 0).put("offset", offset);
-        fields.setAll((ObjectNode) Json.parse(encode(Encoding.PLAIN).line()));
+        fields.setAll((ObjectNode) Json.parse(encode(Encoding.PLAIN).content().json()));
         JsonNode time = fields.path("timestamp");
         fields.put(
                 "timestamp",
@@ -160,16 +182,12 @@ public final class NewRecord {
         Object data = Values.unwrapped(given);
         if (data != null && subject.isPresent()) {
             String json = Json.text(Json.object().put("subject", subject.get()).putPOJO("data", data));
-            return new Part(json, Values.utf8(json).length, /* needsTextHeader= */ false);
+            return new Part(Optional.empty(), Optional.of(json), /* needsTextHeader= */ false);
         }
         return binary(Values.stored(data, form), bytes -> Values.needsTextHeader(data, bytes, form));
     }
 
     private static Part binary(Optional<byte[]> stored, Predicate<byte[]> needsTextHeader) {
-        return stored.map(bytes -> new Part(
-                        "{\"type\":\"BINARY\",\"data\":\"" + Base64.getEncoder().encodeToString(bytes) + "\"}",
-                        bytes.length,
-                        needsTextHeader.test(bytes)))
-                .orElse(new Part("null", 0, /* needsTextHeader= */ false));
+        return new Part(stored, Optional.empty(), stored.isPresent() && needsTextHeader.test(stored.get()));
     }
 }

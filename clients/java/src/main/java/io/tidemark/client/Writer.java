@@ -236,9 +236,9 @@ sealed class Writer extends LineWriter permits ConditionalWriter {
     }
 
     @Override
-    protected boolean isPlainSuccess(String report) {
+    protected void noteReport(String report) {
         hasMetEarlierCall |= settings.ownKey().isPresent() && report.contains("\"repeated\":true");
-        return super.isPlainSuccess(report);
+        super.noteReport(report);
     }
 
     @Override

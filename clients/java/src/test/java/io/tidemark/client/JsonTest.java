@@ -81,8 +81,12 @@ final class JsonTest {
         UUID id = new UUID(1, 2);
         var encoding = NewRecord.Encoding.PLAIN;
 
-        assertThat(NewRecord.of("x").key(id).encode(encoding))
-                .isEqualTo(NewRecord.of("x").key(id.toString()).encode(encoding));
+        assertThat(NewRecord.of("x").key(id).encode(encoding).content().json())
+                .isEqualTo(NewRecord.of("x")
+                        .key(id.toString())
+                        .encode(encoding)
+                        .content()
+                        .json());
     }
 
     @Test

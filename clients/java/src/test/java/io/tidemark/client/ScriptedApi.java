@@ -5,16 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.client.transport.BinaryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
 /**
  * A script in place of the API. The cases in {@code clients/tests} meet a real server.
@@ -30,7 +33,7 @@ final class ScriptedApi implements AutoCloseable {
     private final ConcurrentLinkedQueue<Response> responses = new ConcurrentLinkedQueue<>();
     private final HttpServer server;
 
-    record Request(String path, Optional<String> key, List<JsonNode> documents, int port) {}
+    record Request(String path, Optional<String> key, boolean isBinary, List<JsonNode> documents, int port) {}
 
     private record Response(int status, String body) {}
 
@@ -84,15 +87,31 @@ final class ScriptedApi implements AutoCloseable {
         server.stop(0);
     }
 
+    /** Returns the JSON documents of a body, or the records of a binary body as JSON. */
+    private static List<JsonNode> documents(byte[] body, boolean isBinary) throws IOException {
+        if (!isBinary) {
+            return Json.MAPPER
+                    .readerFor(JsonNode.class)
+                    .<JsonNode>readValues(body)
+                    .readAll();
+        }
+        ByteBuffer buffer = ByteBuffer.wrap(body);
+        return IntStream.range(0, buffer.getInt())
+                .mapToObj(_ -> Json.parse(BinaryRecord.readAsJson(buffer).toString()))
+                .toList();
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
-        List<JsonNode> documents = Json.MAPPER
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(exchange.getRequestBody())
-                .readAll();
+        boolean isBinary =
+                "application/octet-stream".equals(exchange.getRequestHeaders().getFirst("Content-Type"));
+        List<JsonNode> documents = documents(exchange.getRequestBody().readAllBytes(), isBinary);
         Optional<String> key = Optional.ofNullable(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
-        requests.add(
-                new Request(path, key, documents, exchange.getRemoteAddress().getPort()));
+        requests.add(new Request(
+                path, key, isBinary, documents, exchange.getRemoteAddress().getPort()));
+        if (responses.isEmpty() && isBinary) {
+            answer(200, "{'runs':[{'partition_id':0,'offset':0,'record_count':%d}]}".formatted(documents.size()));
+        }
         if (responses.isEmpty() && (path.endsWith("/records") || path.endsWith(":acknowledge"))) {
             answer(200, "{'error_code':200,'partition_id':0,'offset':0}\n".repeat(documents.size()));
         }

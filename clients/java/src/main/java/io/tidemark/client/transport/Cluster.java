@@ -16,6 +16,7 @@ public interface Cluster {
      * Sends a write to a path relative to the cluster. Returns its per-record reports, even if the status is an error.
      * After a lost response, it is retried only if it has an idempotency key.
      *
+     * @param headers without a {@code Content-Type}, the body is JSON
      * @param lines the number of records, or 0 for {@code records:batch}
      */
     byte[] write(String path, Map<String, String> headers, byte[] body, int lines, Duration time);

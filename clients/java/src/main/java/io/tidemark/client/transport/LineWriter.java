@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +49,17 @@ public class LineWriter {
     private boolean hasWarned;
     private String lastReport = "";
 
+    /** An encoded record. Each has a JSON form, because one record that needs JSON decides for its whole request. */
+    public interface Content {
+        String json();
+    }
+
     /** @param size the approximate size of the record in a batch */
-    public record Line(long number, String json, int size) {}
+    public record Line(long number, Content content, int size) {
+        public String json() {
+            return content.json();
+        }
+    }
 
     /** @param thrown present if the whole request has failed */
     public record Failure(Line line, Problem problem, Optional<RuntimeException> thrown) {
@@ -80,7 +90,7 @@ public class LineWriter {
         return lines.stream().mapToLong(Line::size).sum();
     }
 
-    /** Returns the partition and the offset of the record that was stored last. */
+    /** Returns the partition and the offset of the record that was stored last, or of the run that contains it. */
     public JsonNode lastReport() {
         return api.parse(lastReport.getBytes(UTF_8));
     }
@@ -172,13 +182,43 @@ public class LineWriter {
     }
 
     private List<Failure> send(List<Line> batch, Duration time) {
-        byte[] body =
-                batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
+        List<BinaryRecord> binary = new ArrayList<>(batch.size());
+        for (Line line : batch) {
+            if (line.content() instanceof BinaryRecord record) {
+                binary.add(record);
+            }
+        }
+        Map<String, String> headers = new HashMap<>(nextHeaders());
+        byte[] body;
+        if (binary.size() == batch.size()) {
+            headers.put("Content-Type", "application/octet-stream");
+            body = BinaryRecord.body(binary);
+        } else {
+            body = batch.stream().map(Line::json).collect(Collectors.joining()).getBytes(UTF_8);
+        }
         try {
-            byte[] response = api.write(path, nextHeaders(), body, batch.size(), time);
-            return failuresIn(batch, new String(response, UTF_8).lines().toList());
+            byte[] response = api.write(path, headers, body, batch.size(), time);
+            String text = new String(response, UTF_8);
+            if (text.startsWith("{\"runs\":")) {
+                noteRuns(api.parse(response).path("runs"), batch.size());
+                return List.of();
+            }
+            return failuresIn(batch, text.lines().toList());
         } catch (RuntimeException e) {
             return failed(batch, problemOf(e), Optional.of(e));
+        }
+    }
+
+    /** A binary request gets runs of offsets instead of reports if all its records are stored. */
+    private void noteRuns(JsonNode runs, int recordCount) {
+        int stored = 0;
+        for (JsonNode run : runs) {
+            stored += run.path("record_count").asInt();
+            noteReport(run.toString());
+            warnOnce(run);
+        }
+        if (stored != recordCount) {
+            throw api.strangeAnswer();
         }
     }
 
@@ -234,7 +274,7 @@ public class LineWriter {
         List<Failure> failures = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
             Line line = batch.get(i);
-            lastReport = reports.get(i);
+            noteReport(reports.get(i));
             if (!isPlainSuccess(lastReport)) {
                 problemIn(lastReport())
                         .ifPresent(problem -> failures.add(new Failure(line, problem, Optional.empty())));
@@ -244,8 +284,20 @@ public class LineWriter {
         return failures;
     }
 
+    /** Receives the report of each record, or of each run of records. */
+    protected void noteReport(String report) {
+        lastReport = report;
+    }
+
+    private void warnOnce(JsonNode report) {
+        if (report.has("warning") && !hasWarned) {
+            hasWarned = true;
+            onFirstWarning.accept(report.path("warning").asText());
+        }
+    }
+
     /** A fast path that avoids parsing most reports. */
-    protected boolean isPlainSuccess(String report) {
+    private static boolean isPlainSuccess(String report) {
         return report.startsWith("{\"error_code\":200,") && !report.contains("\"warning\":");
     }
 
@@ -254,10 +306,7 @@ public class LineWriter {
         if (code == 0) {
             throw api.strangeAnswer();
         }
-        if (report.has("warning") && !hasWarned) {
-            hasWarned = true;
-            onFirstWarning.accept(report.path("warning").asText());
-        }
+        warnOnce(report);
         String kafkaError = report.path("kafka_error").asText();
         return code == 200
                 ? Optional.empty()
