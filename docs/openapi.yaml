@@ -514,7 +514,7 @@ paths:
         A binary record is validated and stored exactly like a JSON record with the type `BINARY` and a numeric
         timestamp, and a retry with the same idempotency key can use either form. Records that the API must encode with
         a schema need JSON. The producer fields go in request headers. If all records are stored, the response is one
-        `StoredRuns` document instead of the delivery reports. Every other response is the same as for JSON. A malformed
+        report with `runs` instead of one report per record. Every other response is the same as for JSON. A malformed
         body gets status 400, and stores nothing.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
@@ -534,13 +534,11 @@ paths:
         "200":
           description: |
             For a JSON body, JSON lines with one delivery report per record. The schema describes a single line. For a
-            binary body, the runs of offsets.
+            binary body, one report with `runs`.
           content:
             application/json:
               schema:
-                oneOf:
-                  - $ref: "#/components/schemas/RecordReport"
-                  - $ref: "#/components/schemas/StoredRuns"
+                $ref: "#/components/schemas/RecordReport"
         "400": {$ref: "#/components/responses/RecordsRefused"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/RecordsRefused"}
@@ -4098,6 +4096,18 @@ components:
           description: Only for JSON lines. The offset of the last record. Records of other requests can lie between the batches of this one.
           type: integer
           format: int64
+        runs:
+          description: |
+            Only for a binary body, instead of a partition and an offset. The records for one partition fill the runs of
+            that partition in request order.
+          type: array
+          items:
+            $ref: "#/components/schemas/StoredRun"
+        partition_ids:
+          description: Only with `runs` in several partitions. The partition of each record, in request order.
+          type: array
+          items:
+            $ref: "#/components/schemas/PartitionId"
       if:
         properties:
           error_code: {const: 200}
@@ -4105,6 +4115,7 @@ components:
         if:
           properties:
             record_count: {minimum: 1}
+            runs: {maxItems: 0}
         then:
           required: [cluster_id, topic_name, partition_id, offset, timestamp]
       else:
@@ -7069,23 +7080,6 @@ components:
         repeated:
           description: True if an earlier request with the same idempotency key or sequence number stored these records.
           type: boolean
-      additionalProperties: false
-    StoredRuns:
-      description: Where the records of a binary produce request have been stored.
-      type: object
-      required:
-        - runs
-      properties:
-        runs:
-          description: "The runs of each partition, in request order. The records for one partition fill its runs one by one."
-          type: array
-          items:
-            $ref: "#/components/schemas/StoredRun"
-        partition_ids:
-          description: "The partition of each record, in request order. Absent if all records have the same partition."
-          type: array
-          items:
-            type: integer
       additionalProperties: false
     SubjectVersion:
       description: "A version of a subject, with its schema."

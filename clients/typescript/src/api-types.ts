@@ -905,6 +905,8 @@ export type RecordReport = {
   content_differs?: ContentDiffers;
   record_count?: number;
   last_offset?: number;
+  runs?: StoredRun[];
+  partition_ids?: PartitionId[];
 };
 
 export type RegisteredSchema = {
@@ -1038,11 +1040,6 @@ export type StoredRun = {
   offset: Offset;
   record_count: number;
   repeated?: boolean;
-};
-
-export type StoredRuns = {
-  runs: StoredRun[];
-  partition_ids?: number[];
 };
 
 export type SubjectVersion = {

@@ -1,9 +1,12 @@
 package io.tidemark.api.json;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.wire.StoredRun;
-import io.tidemark.wire.StoredRuns;
+import io.tidemark.wire.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +22,10 @@ public final class StoredRunsJson {
     private StoredRunsJson() {}
 
     /** @param retentionWarning gives the warning for a stored timestamp that is too old for the topic */
-    public static StoredRuns of(ProduceResults results, LongFunction<Optional<String>> retentionWarning) {
+    public static ObjectNode of(ProduceResults results, LongFunction<Optional<String>> retentionWarning) {
         Map<Integer, List<RecordAppendResult>> byPartition = new TreeMap<>();
-        List<Integer> partitionIds = new ArrayList<>();
+        ObjectNode json = StrictJsonMapper.object().put("error_code", 200);
+        ArrayNode partitionIds = json.arrayNode();
         for (var result : results.all()) {
             RecordAppendResult stored = HttpErrorConverter.valueOf(result);
             partitionIds.add(stored.partition());
@@ -29,17 +33,20 @@ public final class StoredRunsJson {
                     .computeIfAbsent(stored.partition(), _ -> new ArrayList<>())
                     .add(stored);
         }
-        List<StoredRun> runs = new ArrayList<>();
+        ArrayNode runs = json.putArray("runs");
         for (List<RecordAppendResult> records : byPartition.values()) {
             int start = 0;
             for (int end = 1; end <= records.size(); end++) {
                 if (end == records.size() || !continues(records.get(end - 1), records.get(end))) {
-                    runs.add(run(records.subList(start, end), retentionWarning));
+                    runs.add(WireJson.tree(run(records.subList(start, end), retentionWarning)));
                     start = end;
                 }
             }
         }
-        return new StoredRuns(runs, byPartition.size() > 1 ? partitionIds : List.of());
+        if (byPartition.size() > 1) {
+            json.set("partition_ids", partitionIds);
+        }
+        return json;
     }
 
     private static boolean continues(RecordAppendResult previous, RecordAppendResult next) {

@@ -65,7 +65,7 @@ abstract class BinaryProduceTest {
         ApiResponse response = send(Map.of(), body(in(1, "a"), in(0, "b"), in(1, "c"), in(0, "d"), in(1, "e")));
 
         assertThat(response.text().replace('"', '\''))
-                .isEqualTo("{'runs':[{'partition_id':0,'offset':0,'record_count':2},"
+                .isEqualTo("{'error_code':200,'runs':[{'partition_id':0,'offset':0,'record_count':2},"
                         + "{'partition_id':1,'offset':1,'record_count':3}],'partition_ids':[1,0,1,0,1]}");
     }
 

@@ -110,7 +110,10 @@ final class ScriptedApi implements AutoCloseable {
         requests.add(new Request(
                 path, key, isBinary, documents, exchange.getRemoteAddress().getPort()));
         if (responses.isEmpty() && isBinary) {
-            answer(200, "{'runs':[{'partition_id':0,'offset':0,'record_count':%d}]}".formatted(documents.size()));
+            answer(
+                    200,
+                    "{'error_code':200,'runs':[{'partition_id':0,'offset':0,'record_count':%d}]}"
+                            .formatted(documents.size()));
         }
         if (responses.isEmpty() && (path.endsWith("/records") || path.endsWith(":acknowledge"))) {
             answer(200, "{'error_code':200,'partition_id':0,'offset':0}\n".repeat(documents.size()));
