@@ -10,11 +10,14 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Arrays;
+import java.util.Map;
 
 /** The JSON of the client. Numbers keep all their digits. */
 final class Json {
@@ -26,6 +29,8 @@ final class Json {
                     DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                     DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    private static final int QUOTES = 2;
 
     private Json() {}
 
@@ -56,6 +61,39 @@ final class Json {
             throw new IllegalArgumentException("It cannot be written as JSON: " + reason, e);
         }
         return text.toString();
+    }
+
+    /**
+     * Returns the size of a node's JSON in UTF-8. For the headers of a record, this is much faster than writing it.
+     *
+     * @throws IllegalArgumentException if a string has an unpaired surrogate
+     */
+    static int size(JsonNode node) {
+        if (node.isContainerNode()) {
+            // The brackets and the commas
+            int size = 2 + Math.max(0, node.size() - 1);
+            for (Map.Entry<String, JsonNode> field : node.properties()) {
+                size += size(field.getKey()) + ":".length();
+            }
+            for (JsonNode child : node) {
+                size += size(child);
+            }
+            return size;
+        }
+        if (node instanceof BinaryNode binary) {
+            return QUOTES + Math.ceilDiv(binary.binaryValue().length, 3) * 4;
+        }
+        return node.isTextual() ? size(node.textValue()) : node.asText().length();
+    }
+
+    private static int size(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+                return Values.utf8(TextNode.valueOf(text).toString()).length;
+            }
+        }
+        return QUOTES + text.length();
     }
 
     /** Returns the JSON of the data, but the bare text if that is a string, as for a UUID. */

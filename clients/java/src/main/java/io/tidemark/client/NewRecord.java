@@ -122,7 +122,7 @@ public final class NewRecord {
         int size = FRAME_BYTES + ofValue.size() + ofKey.size();
         // The frame has room for the header of a text.
         if (others.has("headers")) {
-            size += Values.utf8(others.toString()).length;
+            size += Json.size(others);
         }
         ObjectNode all = ofValue.needsTextHeader() ? header(Values.TEXT_HEADER, "").others : others;
         return new Encoded(content(ofKey, ofValue, all), size);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -27,6 +28,24 @@ final class JsonTest {
 
         assertThat(Json.text(event)).isEqualTo("{\"at\":\"2026-05-20T16:00:00Z\",\"note\":\"late\"}");
         assertThat(Json.MAPPER.readValue(Json.text(event), Event.class)).isEqualTo(event);
+    }
+
+    /** These sizes decide which records an idempotency key covers, so they must never change. */
+    @Test
+    void sizeOfANodeIsThatOfItsJson() {
+        ObjectNode node = Json.object().put("timestamp", 1_777_600_000_000L).put("partition_id", -1);
+        node.putObject("empty");
+        byte[] value = {};
+        for (String name : List.of("", "plain", "größe", "🍵", "a\"b", "a\\b", "\n\0", "\u007f/")) {
+            node.withArrayProperty("headers")
+                    .addObject()
+                    .put("name", name)
+                    .put("value", value)
+                    .putNull(name + "!");
+            value = new byte[value.length + 1];
+
+            assertThat(Json.size(node)).isEqualTo(Values.utf8(node.toString()).length);
+        }
     }
 
     /** The Python client writes the same texts for its types. */
