@@ -1,7 +1,7 @@
 /** Writes records on a condition: in one request, so that all are stored, or none. */
 
 import { basisOf, type Condition } from "./condition.ts";
-import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.ts";
+import { asSent, copyOf, type Encoding, type Entry, entryOf, lineOf } from "./encoder.ts";
 import { parseExactly, randomText, toJson } from "./encoding.ts";
 import { TidemarkError } from "./errors.ts";
 import type { Http } from "./http.ts";
@@ -47,7 +47,7 @@ export class ConditionalWriter extends Writer {
     if (!batch.length) {
       return 0;
     }
-    const lines = batch.map(({ line }) => parseExactly(line) as Line);
+    const lines = batch.map((entry) => parseExactly(lineOf(entry)) as Line);
     const { fields, partition } = basis({
       topic,
       // The bytes of a key with a schema are not known here, so it equals no other.

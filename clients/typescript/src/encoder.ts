@@ -1,6 +1,8 @@
-/** Turns what a program gives into the lines of a request. */
+/** Turns what a program gives into the body of a request. */
 
-import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.ts";
+import { binaryBody, type BinaryRecord, canExpress, type Data, type Others } from "./binary-records.ts";
+import { byteLength, fromBase64, kindOf, parseExactly, requireWellFormed, toBase64, toJson } from "./encoding.ts";
+import type { Body } from "./exchange.ts";
 import { nearestName } from "./options.ts";
 import {
   encodedHeaders,
@@ -30,10 +32,22 @@ export interface Encoding {
 export interface Entry {
   number: number;
   record: NewRecord;
-  line: string;
+  /** A string is the JSON of a record that the binary body cannot express. */
+  content: BinaryRecord | string;
   size: number;
   encoding: Encoding;
 }
+
+/** A key or value that the API encodes with a schema. */
+class WithSchema {
+  readonly json: string;
+
+  constructor(json: string) {
+    this.json = json;
+  }
+}
+
+type Part = Data | WithSchema;
 
 /** The value of a record that was read. A copy has these bytes, in a topic of any form. */
 class Stored extends Uint8Array {}
@@ -83,24 +97,40 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
     throw new TypeError(whyNoRecord(record, encoding));
   }
   const { value, key, headers, time, partition } = record;
-  const [valueJson, valueSize] = payload(value, form, subject);
-  const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
+  const valuePart = partOf(value, form, subject);
+  const keyPart = partOf(key ?? null, "auto", keySubject);
   const isText = subject === undefined && (value instanceof StoredText || needsTextHeader(value, form));
-  const own = encodedHeaders(headers);
-  const othersWith = (all: Fields["headers"]): string =>
-    `,${toJson({ headers: all, timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
-  const plain = headers !== undefined || time !== undefined || partition !== undefined ? othersWith(own) : "";
-  const others = isText ? othersWith([...own, TEXT_HEADER]) : plain;
-  // The frame has room for the header of a text.
-  const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? plain.length : 0);
-  return {
-    number,
-    record,
-    line: `{"value":${valueJson}${keyJson === "null" ? "" : `,"key":${keyJson}`}${others}}`,
-    size,
-    encoding,
-  };
+  let size = RECORD_FRAME_BYTES + sizeOfPart(valuePart) + sizeOfPart(keyPart);
+  let others: Others | undefined;
+  if (isText || headers !== undefined || time !== undefined || partition !== undefined) {
+    others = { headers: encodedHeaders(headers), timestamp: forApi(time), partition_id: partition };
+    // The frame has room for the header of a text.
+    size += headers ? othersJson(others).length : 0;
+    if (isText) {
+      others.headers.push(TEXT_HEADER);
+    }
+  }
+  const needsJson = keyPart instanceof WithSchema || valuePart instanceof WithSchema || (others && !canExpress(others));
+  const content = needsJson ? toLine(keyPart, valuePart, others) : { key: keyPart, value: valuePart, others };
+  return { number, record, content, size, encoding };
 }
+
+/** Returns the record as JSON. */
+export const lineOf = ({ content }: Entry): string =>
+  typeof content === "string" ? content : toLine(content.key, content.value, content.others);
+
+/** Returns the body of a request. It is binary, unless one of the records needs JSON. */
+export function bodyOf(batch: Entry[]): Body {
+  const contents = batch.map((entry) => entry.content);
+  return contents.every((content) => typeof content !== "string") ? binaryBody(contents) : batch.map(lineOf).join("");
+}
+
+function toLine(key: Part, value: Part, others: Others | undefined): string {
+  const keyField = key === null ? "" : `,"key":${partJson(key)}`;
+  return `{"value":${partJson(value)}${keyField}${others ? othersJson(others) : ""}}`;
+}
+
+const othersJson = (others: Others): string => `,${toJson(others).slice(1, -1)}`;
 
 function whyNoRecord(given: unknown, { call }: Encoding): string {
   const record = (typeof given === "object" && given && !(Symbol.iterator in given) ? given : {}) as Record<
@@ -126,19 +156,21 @@ function whyNoRecord(given: unknown, { call }: Encoding): string {
 }
 
 /** Returns the record as it was when the client took it. The program may use its objects for the next one. */
-export function asSent({ number, record, line, encoding }: Entry): NewRecord {
+export function asSent(entry: Entry): NewRecord {
+  const { number, record, encoding } = entry;
+  const line = lineOf(entry);
   try {
     const copy = structuredClone(record);
-    if (entryOf(number, copy, encoding).line === line) {
+    if (lineOf(entryOf(number, copy, encoding)) === line) {
       return copy;
     }
   } catch {
     // The line has all that is needed.
   }
-  type Part = { subject?: string; data: string } | null | undefined;
-  type Line = { value: Part; key: Part; headers?: Fields["headers"]; timestamp?: Time; partition_id?: number };
+  type Sent = { subject?: string; data: string } | null | undefined;
+  type Line = { value: Sent; key: Sent; headers?: Fields["headers"]; timestamp?: Time; partition_id?: number };
   const sent = parseExactly(line) as Line;
-  const dataOf = (part: Part): unknown =>
+  const dataOf = (part: Sent): unknown =>
     part && (part.subject === undefined ? new Stored(fromBase64(part.data)) : part.data);
   return {
     value: dataOf(sent.value),
@@ -149,16 +181,27 @@ export function asSent({ number, record, line, encoding }: Entry): NewRecord {
   };
 }
 
-function payload(data: unknown, form: Form, subject: string | undefined): [string, number] {
+function partOf(data: unknown, form: Form, subject: string | undefined): Part {
   if (data === null) {
-    return ["null", 0];
+    return null;
   }
   if (subject !== undefined) {
-    const json = toJson({ subject, data });
-    return [json, utf8(json).length];
+    return new WithSchema(toJson({ subject, data }));
   }
-  const base64 = toBase64(data instanceof Stored ? data : toStored(data, form));
-  return [`{"type":"BINARY","data":"${base64}"}`, (base64.length / 4) * 3];
+  const stored = data instanceof Stored ? data : toStored(data, form);
+  // The program may use its array for the next record.
+  return typeof stored === "string" ? requireWellFormed(stored) : stored.slice();
+}
+
+/** Bytes count with the padding of base64. */
+const sizeOfPart = (part: Part): number =>
+  part instanceof WithSchema ? byteLength(part.json) : Math.ceil(byteLength(part ?? "") / 3) * 3;
+
+function partJson(part: Part): string {
+  if (part === null) {
+    return "null";
+  }
+  return part instanceof WithSchema ? part.json : `{"type":"BINARY","data":"${toBase64(part)}"}`;
 }
 
 export const sizeOf = (entries: Entry[]): number => entries.reduce((sum, entry) => sum + entry.size, 0);

@@ -33,9 +33,36 @@ export function textsIn(bytes: Uint8Array): (start: number, end: number) => stri
   };
 }
 
-export function toBase64(data: string | Uint8Array): string {
-  if (typeof data === "string" && !data.isWellFormed()) {
+export function byteLength(data: string | Uint8Array): number {
+  if (typeof data !== "string") {
+    return data.length;
+  }
+  return hasBuffer ? Buffer.byteLength(data) : utf8(data).length;
+}
+
+/** Returns a function that writes bytes or UTF-8 into the target, and returns the number of bytes. */
+export function writerInto(target: Uint8Array): (data: string | Uint8Array, at: number) => number {
+  const buffer = hasBuffer ? Buffer.from(target.buffer, target.byteOffset, target.length) : undefined;
+  return (data, at) => {
+    if (buffer && typeof data === "string") {
+      return buffer.write(data, at);
+    }
+    const bytes = typeof data === "string" ? utf8(data) : data;
+    target.set(bytes, at);
+    return bytes.length;
+  };
+}
+
+export function requireWellFormed(text: string): string {
+  if (!text.isWellFormed()) {
     throw new TypeError("The string has an unpaired surrogate, which UTF-8 cannot encode.");
+  }
+  return text;
+}
+
+export function toBase64(data: string | Uint8Array): string {
+  if (typeof data === "string") {
+    requireWellFormed(data);
   }
   if (hasBuffer) {
     return Buffer.from(data).toString("base64");

@@ -3,10 +3,13 @@
 import type * as Https from "node:https";
 import { THIS_MACHINE, variable } from "./login.ts";
 
+/** A string is JSON. */
+export type Body = string | Uint8Array<ArrayBuffer>;
+
 export interface Outgoing {
   method: string;
   headers: Record<string, string>;
-  body: string | undefined;
+  body: Body | undefined;
   signal: AbortSignal;
 }
 

@@ -3,7 +3,7 @@
 import type * as Api from "./api-types.ts";
 import { fromJson, toJson } from "./encoding.ts";
 import { messageOf, TidemarkError } from "./errors.ts";
-import type { Answer, Exchange } from "./exchange.ts";
+import type { Answer, Body, Exchange } from "./exchange.ts";
 import type { Login } from "./login.ts";
 
 export const OUTAGE_PAUSE_MS = 2000;
@@ -117,7 +117,7 @@ export class Http {
     return error;
   }
 
-  async send(method: string, path: string, body: string | undefined, options: CallSettings): Promise<string> {
+  async send(method: string, path: string, body: Body | undefined, options: CallSettings): Promise<string> {
     return new TextDecoder().decode(await this.bytes(method, path, body, options));
   }
 
@@ -126,7 +126,7 @@ export class Http {
    *
    * @param lines the number of records, or 0 for the route with lists
    */
-  async write(path: string, body: string, lines: number, options: CallSettings): Promise<string> {
+  async write(path: string, body: Body, lines: number, options: CallSettings): Promise<string> {
     return this.send("POST", path, body, options).catch((error: unknown) => {
       const reports = error instanceof TidemarkError && reportsIn(error, lines);
       if (reports) return reports;
@@ -135,7 +135,7 @@ export class Http {
   }
 
   /** Returns the body of a successful answer. A request that had no effect is always sent again. */
-  async bytes(method: string, path: string, body: string | undefined, options: CallSettings): Promise<Uint8Array> {
+  async bytes(method: string, path: string, body: Body | undefined, options: CallSettings): Promise<Uint8Array> {
     const { repeatable = true, deadline = this.deadline(), signal } = options;
     const whole = options.root ? path : (await this.#findCluster(deadline, signal)) + path;
     let mayHaveApplied = false;
@@ -186,7 +186,7 @@ export class Http {
   async #attempt(
     method: string,
     path: string,
-    body: string | undefined,
+    body: Body | undefined,
     { headers, deadline, signal }: CallSettings & { deadline: number },
   ): Promise<Uint8Array | [TidemarkError, number]> {
     if (Date.now() - this.#answeredAt > 1000) {
@@ -216,7 +216,8 @@ export class Http {
     signal?.addEventListener("abort", () => late.abort(), { signal: over.signal });
     try {
       signal?.throwIfAborted();
-      const all = { "content-type": "application/json", ...headers, ...login };
+      const type = typeof body === "object" ? "application/octet-stream" : "application/json";
+      const all = { "content-type": type, ...headers, ...login };
       const answer = await this.#exchange(this.#root + path, { method, headers: all, body, signal: late.signal });
       this.#hasAnswered = true;
       this.#answeredAt = Date.now();

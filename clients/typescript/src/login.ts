@@ -2,6 +2,7 @@
 
 import { toBase64 } from "./encoding.ts";
 import { TidemarkError } from "./errors.ts";
+import type { Body } from "./exchange.ts";
 
 /** A value, or a function that gives the current one for each request. */
 type Renewable<T> = T | (() => T | Promise<T>);
@@ -30,7 +31,7 @@ export interface ConnectOptions {
 }
 
 export interface Login {
-  headers(method: string, url: string, body: string | undefined): Promise<Record<string, string>>;
+  headers(method: string, url: string, body: Body | undefined): Promise<Record<string, string>>;
   /** What to check after status 401, or after a 403 of a gateway. */
   advice: string;
   canRenew?: boolean;

@@ -1,7 +1,7 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
 import type * as Api from "./api-types.ts";
-import { asSent, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.ts";
+import { asSent, bodyOf, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.ts";
 import { randomText } from "./encoding.ts";
 import { messageOf, TidemarkError, warn } from "./errors.ts";
 import { type Http, pauseMs, sleep } from "./http.ts";
@@ -324,12 +324,15 @@ export class Writer {
   async #send(batch: Entry[], deadline: number): Promise<Failure[]> {
     const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": this.nextKey() } : {};
     try {
-      const body = batch.map((entry) => entry.line).join("");
-      const answer = await this.http.write(this.path, body, batch.length, {
+      const answer = await this.http.write(this.path, bodyOf(batch), batch.length, {
         headers,
         repeatable: this.#sendsKeys,
         deadline,
       });
+      if (answer.startsWith('{"error_code":200,"runs":')) {
+        this.#noteRuns(answer, batch.length);
+        return [];
+      }
       const lines = answer.trimEnd().split("\n");
       this.noteAnswer(answer, lines[0] ?? "");
       if (lines.length !== batch.length) {
@@ -343,6 +346,23 @@ export class Writer {
       const error = problem instanceof TidemarkError ? problem : this.http.strangeAnswer();
       error.isTemporary = false;
       return batch.map((entry) => [entry, error]);
+    }
+  }
+
+  /** A binary request gets runs of offsets instead of reports if all its records are stored. */
+  #noteRuns(answer: string, recordCount: number): void {
+    const { runs } = this.http.parse(answer) as { runs: Api.StoredRun[] };
+    if (runs.reduce((sum, run) => sum + run.record_count, 0) !== recordCount) {
+      throw this.http.strangeAnswer();
+    }
+    this.noteAnswer(answer, JSON.stringify(runs[0]));
+    runs.forEach((run) => this.#warnOnce(run.warning));
+  }
+
+  #warnOnce(warning: string | undefined): void {
+    if (warning && !this.#hasWarned) {
+      this.#hasWarned = true;
+      warn(warning);
     }
   }
 
@@ -375,10 +395,7 @@ export class Writer {
       this.#isOtherRecord = (report.key?.schema_id ?? report.value?.schema_id) === undefined;
       return new TidemarkError(this.#isOtherRecord ? OTHER_RECORD : OTHER_VERSION, 409);
     }
-    if (report.warning && !this.#hasWarned) {
-      this.#hasWarned = true;
-      warn(report.warning);
-    }
+    this.#warnOnce(report.warning);
     if (report.error_code === 200) {
       return undefined;
     }

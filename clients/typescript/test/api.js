@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { text } from "node:stream/consumers";
+import { buffer, text } from "node:stream/consumers";
 import { Tidemark } from "../src/index.ts";
 
 Object.keys(process.env)
@@ -22,13 +22,38 @@ export const page = (data, token, others) => ({ kind: "KafkaRecordPage", data, n
 export const deliveries = (...data) => ({ results: [], data: data.map((each) => ({ ...each, lock: "l" })) });
 export const refusal = (status, content) => ({ status, content });
 
+/** Returns the records of a binary body as they would be in JSON. */
+function recordsIn(body) {
+  let at = 0;
+  const take = (length) => body.subarray(at, (at += length));
+  const int = () => take(4).readInt32BE();
+  const bytes = (encoding, length = int()) => (length < 0 ? null : take(length).toString(encoding));
+  const part = (data) => (data === null ? null : { type: "BINARY", data });
+  return Array.from({ length: int() }, () => {
+    const [partition_id, timestamp] = [int(), Number(take(8).readBigInt64BE())];
+    const [key, value] = [part(bytes("base64")), part(bytes("base64"))];
+    const headers = Array.from({ length: int() }, () => ({ name: bytes("utf8"), value: bytes("base64") }));
+    return {
+      value,
+      ...(key && { key }),
+      ...(headers.length && { headers }),
+      ...(timestamp >= 0 && { timestamp }),
+      ...(partition_id >= 0 && { partition_id }),
+    };
+  });
+}
+
 /** Gives the `answers` in turn. After them, each write succeeds, and all else hangs. Collects warnings too. */
 export async function start(t, ...answers) {
   const requests = [];
   const server = createServer(async (request, response) => {
-    const documents = JSON.parse(`[${(await text(request)).replaceAll('}{"value"', '},{"value"')}]`);
+    const body = await buffer(request);
+    const isBinary = request.headers["content-type"] === "application/octet-stream";
+    const documents = isBinary ? recordsIn(body) : JSON.parse(`[${`${body}`.replaceAll('}{"value"', '},{"value"')}]`);
     requests.push({ path: request.url, headers: request.headers, documents, port: request.socket.remotePort });
-    const stored = documents.map((_, offset) => ({ error_code: 200, partition_id: 0, offset }));
+    const stored = isBinary
+      ? { error_code: 200, runs: [{ partition_id: 0, offset: 0, record_count: documents.length }] }
+      : documents.map((_, offset) => ({ error_code: 200, partition_id: 0, offset }));
     const usual = { records: stored, "deliveries:acknowledge": deliveries() }[request.url.split("/").at(-1)];
     const answer = answers.shift() ?? usual;
     if (!answer) {
