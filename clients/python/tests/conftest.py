@@ -1,12 +1,13 @@
 """A script in place of the API. The cases in clients/tests meet a real server."""
 
 import http.server
+import io
 import json
 import os
 import subprocess
 import sys
 import threading
-from base64 import b64decode
+from base64 import b64decode, b64encode
 from pathlib import Path
 from typing import NamedTuple
 
@@ -62,13 +63,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
     disable_nagle_algorithm = True
 
     def do_POST(self):
-        text, documents = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode(), []
-        while text:
-            document, end = json.JSONDecoder().raw_decode(text)
-            documents.append(document)
-            text = text[end:]
+        sent = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        is_binary = self.headers.get("Content-Type") == "application/octet-stream"
+        documents = records_in(io.BytesIO(sent)) if is_binary else documents_in(sent.decode())
         self.server.requests.append(Request(self.path, dict(self.headers), documents, self.client_address[1]))
         stored = [{"error_code": 200, "partition_id": 0, "offset": n} for n in range(len(documents))]
+        if is_binary:
+            stored = [{"error_code": 200, "runs": [{"partition_id": 0, "offset": 0, "record_count": len(documents)}]}]
         usual = {"records": stored, "deliveries:acknowledge": deliveries()}.get(self.path.rpartition("/")[2], HANG)
         answer = self.server.answers.pop(0) if self.server.answers else usual
         if callable(answer):
@@ -89,6 +90,36 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+def documents_in(text: str) -> list[dict]:
+    documents = []
+    while text:
+        document, end = json.JSONDecoder().raw_decode(text)
+        documents.append(document)
+        text = text[end:]
+    return documents
+
+
+def records_in(body: io.BytesIO) -> list[dict]:
+    """Returns the records of a binary body as they would be in JSON."""
+
+    def number(size: int = 4) -> int:
+        return int.from_bytes(body.read(size), "big", signed=True)
+
+    def base64() -> str | None:
+        return None if (length := number()) < 0 else b64encode(body.read(length)).decode()
+
+    def part() -> dict | None:
+        return None if (data := base64()) is None else {"type": "BINARY", "data": data}
+
+    def record() -> dict:
+        partition, timestamp, key, value = number(), number(8), part(), part()
+        headers = [{"name": body.read(number()).decode(), "value": base64()} for _ in range(number())]
+        others = {"key": key, "headers": headers or None, "timestamp": timestamp, "partition_id": partition}
+        return {"value": value} | {name: field for name, field in others.items() if field not in (None, -1)}
+
+    return [record() for _ in range(number())]
 
 
 def fields(offset, value="v", **others):

@@ -60,7 +60,7 @@ class ConditionalWriter(Writer):
         return len(batch)
 
     def _store(self, topic: str, batch: list[Entry], basis: Witness | LastSeen) -> None:
-        lines = [parse_exactly(entry.line) for entry in batch]
+        lines = [parse_exactly(entry.line()) for entry in batch]
         condition = basis.condition(Target(topic, set(map(_key, lines)), {line.get("partition_id") for line in lines}))
         entries = [{**line, "id": str(n), "partition_id": condition.partition} for n, line in enumerate(lines)]
         try:

@@ -55,13 +55,13 @@ class Producer:
         if os.getpid() != self._process:
             raise TidemarkError("A producer cannot be used after a fork. Create one in each process.")
         given = self._encoder.record(NewRecord(value, key, headers, time, partition))
-        _, record, line, size, encoder = self._encoder.entry(0, given)
+        _, record, content, size, encoder = self._encoder.entry(0, given)
         with self._changed:
             if self._must_wait():
                 self._wait_for_room()
             if self._is_closed:
                 raise TidemarkError("The producer is closed.")
-            self._waiting.append(Entry(self._taken, record, line, size, encoder))
+            self._waiting.append(Entry(self._taken, record, content, size, encoder))
             self._taken += 1
             was_full = self._has_full_batch()
             self._buffered_bytes += size + _OBJECT_BYTES

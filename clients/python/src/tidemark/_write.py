@@ -10,9 +10,10 @@ from collections.abc import Iterable, Iterator, MappingView, Sequence
 from collections.abc import Set as AbstractSet
 from typing import TYPE_CHECKING, Any
 
-from ._encoder import Encoder, Entry
+from ._encoder import Encoder, Entry, body_of
 from ._errors import TidemarkError
 from ._http import Http, pause_s
+from ._json import to_json
 from ._log import warn
 from ._records import NewRecord, Position, _RepeatedPosition
 
@@ -171,11 +172,14 @@ class Writer:
     def _send(self, batch: list[Entry], deadline: float) -> list[tuple[Entry, TidemarkError]]:
         """Returns the records that are not known to be stored."""
         headers = {"Idempotency-Key": self._next_key()} if self._sends_keys else {}
+        headers["Content-Type"], body = body_of(batch)
         try:
-            body = b"".join([entry.line for entry in batch])
             answer = self._http.write(self._path, body, len(batch), headers, self._sends_keys, deadline)
             self._first_report = answer[: answer.find(b"\n")]
             self._has_met_earlier_call |= self._own_key is not None and b'"repeated":true' in answer
+            if answer.startswith(b'{"error_code":200,"runs":'):
+                self._note_runs(answer, len(batch))
+                return []
             if answer.count(b'{"error_code":200,') == len(batch) and b'"warning":' not in answer:
                 return []
             reports = [self._http.parse(line) for line in answer.splitlines()]
@@ -187,6 +191,24 @@ class Writer:
             error._is_temporary = False
             return [(entry, error) for entry in batch]
         return [(entry, problem) for entry, report in zip(batch, reports) if (problem := self._problem(report))]
+
+    def _note_runs(self, answer: bytes, record_count: int) -> None:
+        """A binary request gets runs of offsets instead of reports if all its records are stored."""
+        try:
+            runs = self._http.parse(answer)["runs"]
+            stored = sum(run["record_count"] for run in runs)
+        except (LookupError, TypeError):
+            raise self._http.strange_answer() from None
+        if stored != record_count:
+            raise self._http.strange_answer()
+        self._first_report = to_json(runs[0]).encode()
+        for run in runs:
+            self._warn_once(run)
+
+    def _warn_once(self, report: dict[str, Any]) -> None:
+        if "warning" in report and not self._has_warned:
+            self._has_warned = True
+            warn(report["warning"])
 
     def _next_key(self) -> str:
         self._requests += 1
@@ -204,9 +226,7 @@ class Writer:
                 return TidemarkError(_OTHER_VERSION, 409)
             self._is_other_record = True
             return TidemarkError(_OTHER_RECORD, 409)
-        if "warning" in report and not self._has_warned:
-            self._has_warned = True
-            warn(report["warning"])
+        self._warn_once(report)
         if report["error_code"] == 200:
             return None
         name = report.get("error_name")
