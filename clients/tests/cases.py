@@ -72,6 +72,31 @@ class Writing(Case):
         self.do("write", record={"value": text("tea")})
         self.assertEqual(len(self.proxy.requests), 4)
 
+    def test_request_is_binary_unless_a_record_needs_json_and_both_store_the_same(self):
+        self.create()
+        record = {"key": binary(ALL_BYTES), "value": text("1.10"), "headers": HEADERS, "time": at(0), "partition": 0}
+
+        self.do("write_all", records=[record])
+        self.do("write_all", records=[record, {"value": None, "time": "1972-01-01T00:00:00Z"}])
+
+        types = [request.headers["content-type"] for request in self.proxy.requests]
+        self.assertEqual(types, ["application/octet-stream", "application/json"])
+        stored = self.directly("GET", f"/topics/{self.topic}/partitions/0/records?offset=0")["data"]
+        self.assertEqual([each["timestamp"] for each in stored[1:]], [stored[0]["timestamp"], 63_072_000_000])
+        for field in "key", "value", "headers":
+            self.assertEqual(stored[0][field], stored[1][field])
+
+    def test_partition_minus_one_is_refused(self):
+        self.create()
+
+        self.assertEqual(self.fails("(?i)partition", "write", record={"value": None, "partition": -1})["refused"], [0])
+
+    def test_runs_that_lack_a_record_leave_the_outcome_unknown(self):
+        self.create()
+        self.proxy.change_answer = lambda body: body.replace(b'"record_count":2', b'"record_count":1')
+
+        self.assertEqual(self.fails("2 unknown", "write_all", count=2, size=10)["unknown"], [0, 1])
+
     def test_url_without_the_cluster_costs_one_more_request(self):
         self.create(partitions=3)
 
@@ -309,7 +334,7 @@ class OwnKey(Case):
         self.assertTrue(answer["reused"])
         self.assertIn("If it is the same event again, it is stored already.", answer["error"])
 
-    def test_call_of_the_last_release_sends_the_same_requests(self):
+    def test_call_of_the_last_release_can_be_repeated_with_its_key(self):
         records = [{"value": as_json({"é": n}), "headers": HEADERS, "time": at(0), "partition": 0} for n in range(600)]
         for limit, job in (
             (1 << 20, {"count": 7000, "size": 400}),
@@ -322,8 +347,9 @@ class OwnKey(Case):
             for language in f"old_{self.language}", self.language:
                 self.proxy.requests.clear()
                 count = self.write_job(language=language, **job)["result"]
-                calls.append([(request.headers["idempotency-key"], request.body) for request in self.proxy.requests])
+                calls.append([request.headers["idempotency-key"] for request in self.proxy.requests])
 
+            # The API would have rejected a request with other records than the first one with its key.
             self.assertTrue(len(calls[0]) > 2 and calls[0] == calls[1], limit)
             self.assertEqual(len(self.texts()), count)
 
