@@ -79,7 +79,7 @@ public record IdempotenceAndTransactionFields(
     public static void requireNoIdempotencyKey(ApiRequest request) {
         if (request.header(IDEMPOTENCY_KEY_HEADER).isPresent()) {
             throw HttpErrorException.badRequest("The header " + IDEMPOTENCY_KEY_HEADER
-                    + " is only possible with JSON records. To make a binary batch idempotent, put a producer id, epoch"
+                    + " is not possible with a Kafka record batch. To make the batch idempotent, put a producer id, epoch"
                     + " and base sequence into the batch.");
         }
     }

@@ -69,7 +69,7 @@ final class Checks {
                         TABLE,
                         "A proxy or gateway probably treats bodies as text."
                                 + " Configure it to forward application/octet-stream in both directions,"
-                                + " which the load and read commands require."),
+                                + " which the clients and the load and read commands require."),
                 new Check("lookup", LOOKUP, List.of(SMALL_WRITE), probes::lookUp, TABLE, CHANGED),
                 new Check(
                         "time range",
