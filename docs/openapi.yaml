@@ -499,8 +499,8 @@ paths:
         The producer fields (`producer_id` and so on) go in the first object or in request headers.
 
         With `Content-Type: application/octet-stream`, the body has the same records in binary form, which is faster.
-        It is limited to 4,500,000 bytes after decompression. All numbers are signed and big-endian, and `bytes` is an
-        int32 length followed by that many bytes. The length -1 means null.
+        It is limited to 4,500,000 bytes after decompression, and to 200,000 headers. All numbers are signed and
+        big-endian, and `bytes` is an int32 length followed by that many bytes. The length -1 means null.
 
             body:    int32 record count (1 to 5,000), and that many records
             record:  int32 partition (-1: chosen as without `partition_id`)

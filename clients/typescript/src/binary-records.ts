@@ -25,7 +25,7 @@ export interface BinaryRecord {
   others: Others | undefined;
 }
 
-/** The API must see an invalid field to reject it, and accepts some times before 1980 only as strings. */
+/** Returns false for a record that needs JSON, because it has an invalid field or a time before July 1979. */
 export function canExpress({ headers, timestamp, partition_id }: Others): boolean {
   const partition = partition_id ?? 0;
   return (

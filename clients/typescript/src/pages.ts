@@ -41,7 +41,7 @@ export class Pages {
     this.#headers = settings.split === undefined ? {} : { priority: "u=7" };
   }
 
-  async fetch(request: Query, mayWait: boolean): Promise<Page> {
+  async fetch(request: Query, mayWait: boolean, mayBeBinary = false): Promise<Page> {
     const found = this.#ahead?.request === toJson(request) ? await this.#ahead.page : undefined;
     this.close();
     if (found) {
@@ -49,7 +49,9 @@ export class Pages {
     }
     for (;;) {
       try {
-        return await this.#request(request, mayWait ? (this.#settings.maxWaitMs ?? 0) : 0, this.#settings.signal);
+        const binary = mayBeBinary && this.#takesBinary ? await this.#tryBinary(request) : undefined;
+        const waitMs = mayWait ? (this.#settings.maxWaitMs ?? 0) : 0;
+        return binary ?? (await this.#request(request, waitMs, this.#settings.signal));
       } catch (error) {
         if (!(this.#settings.keepTrying && isOutage(error))) {
           throw error;
@@ -62,9 +64,6 @@ export class Pages {
 
   /** If this fails, `fetch` makes the request itself, and so reports the error. */
   fetchAhead(request: Query): void {
-    if (this.#settings.signal?.aborted) {
-      return;
-    }
     const over = new AbortController();
     const end = (): void => over.abort();
     this.#settings.signal?.addEventListener("abort", end, { signal: over.signal });
@@ -80,7 +79,19 @@ export class Pages {
     this.#ahead = undefined;
   }
 
-  async #binary(request: Query, signal: AbortSignal): Promise<Page> {
+  /** A record can need JSON, and a gateway can reject the binary format. The request for JSON reports other errors. */
+  async #tryBinary(request: Query): Promise<Page | undefined> {
+    try {
+      return await this.#binary(request, this.#settings.signal);
+    } catch (error) {
+      if (isOutage(error)) {
+        throw error;
+      }
+      return undefined;
+    }
+  }
+
+  async #binary(request: Query, signal: AbortSignal | undefined): Promise<Page> {
     this.#takesBinary = false;
     const settings = { signal, headers: { ...this.#headers, accept: "application/octet-stream" } };
     const answer = await this.#http.bytes("POST", this.#path, toJson({ ...FORMATS, ...request }), settings);

@@ -53,8 +53,6 @@ export class Reader<V> {
   /** How many records were not new. Backwards, only those since the last new one count. */
   #skipped = 0;
   #pagesWithRecords = 0;
-  /** Whether the current page has records, and the read needs the page after it. */
-  #needsNextPage = false;
   /** A read is closed if an error or `return()` has ended it early. */
   #state: "open" | "exhausted" | "closed" = "open";
   #hasLooped = false;
@@ -136,12 +134,8 @@ export class Reader<V> {
       while (this.#left > 0) {
         const start = this.#position();
         knowsTheEnd ||= start.caught_up === true;
-        const request = this.#request(start.token, this.#left);
-        // Only a prefetch asks for the faster binary format, so the second page also goes through one.
-        if (this.#pagesWithRecords === 1 && this.#needsNextPage) {
-          this.#pages.fetchAhead(request);
-        }
-        const page = await this.#pages.fetch(request, start.token !== null);
+        const mayBeBinary = this.#pagesWithRecords > 0 && !start.caught_up;
+        const page = await this.#pages.fetch(this.#request(start.token, this.#left), start.token !== null, mayBeBinary);
         this.#begin(start, page);
         for (let record; this.#left > 0 && (record = this.#take(page)); this.#left--) {
           this.#witness.hasGivenARecord = true;
@@ -176,15 +170,10 @@ export class Reader<V> {
     }
     this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
-    if (page.data.length > 0) {
-      this.#pagesWithRecords++;
-    }
+    // It begins when the program has gone on to a second page, so a small read costs no further request.
     const left = this.#left - page.data.length;
-    const token = page.next_page_token ?? null;
-    this.#needsNextPage = page.data.length > 0 && token !== null && !page.caught_up && left > 0;
-    // The second page waits until the program asks for it, so that a small read costs no further request.
-    if (this.#pagesWithRecords > 1 && this.#needsNextPage) {
-      this.#pages.fetchAhead(this.#request(token, left));
+    if (page.data.length && ++this.#pagesWithRecords > 1 && page.next_page_token && !page.caught_up && left > 0) {
+      this.#pages.fetchAhead(this.#request(page.next_page_token, left));
     }
   }
 

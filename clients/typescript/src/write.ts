@@ -329,7 +329,7 @@ export class Writer {
         repeatable: this.#sendsKeys,
         deadline,
       });
-      if (answer.startsWith('{"error_code":200,"runs":')) {
+      if (answer.includes('"runs":')) {
         this.#noteRuns(answer, batch.length);
         return [];
       }

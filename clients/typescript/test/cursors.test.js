@@ -84,6 +84,13 @@ test("the third page is fetched ahead until the reader is closed", async (t) => 
   assert.deepEqual(tokens(api), [undefined, "b", "c"]);
 });
 
+test("the second page comes as JSON if its binary form is rejected", async (t) => {
+  const api = await start(t, page([fields(0)], "b"), refusal(406, {}), page([fields(1)], null));
+
+  assert.deepEqual(await offsetsOf(api.topic.read()), [0, 1]);
+  assert.deepEqual(tokens(api), [undefined, "b", "b"]);
+});
+
 test("a page ahead is fetched once, and obeys the limit", async (t) => {
   const api = await start(t, ...[0, 1, 2, 3].map((n) => page([fields(n)], `t${n}`)));
 

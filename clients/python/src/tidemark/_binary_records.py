@@ -19,7 +19,7 @@ _NO_HEADERS = _int(0)
 
 
 def can_express(others: dict[str, Any]) -> bool:
-    """The API must see an invalid field to reject it, and accepts some times before 1980 only as strings."""
+    """Returns false for a record that needs JSON, because it has an invalid field or a time before July 1979."""
     return (
         _is_none_or_below(others["partition_id"], 2**31)
         and _is_none_or_below(others["timestamp"], 2**63)

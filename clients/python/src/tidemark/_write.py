@@ -177,7 +177,7 @@ class Writer:
             answer = self._http.write(self._path, body, len(batch), headers, self._sends_keys, deadline)
             self._first_report = answer[: answer.find(b"\n")]
             self._has_met_earlier_call |= self._own_key is not None and b'"repeated":true' in answer
-            if answer.startswith(b'{"error_code":200,"runs":'):
+            if b'"runs":' in answer:
                 self._note_runs(answer, len(batch))
                 return []
             if answer.count(b'{"error_code":200,') == len(batch) and b'"warning":' not in answer:

@@ -22,7 +22,7 @@ final class BinaryProduceRequest {
     /** Stands for a missing partition, timestamp, key or value. */
     private static final int NONE = -1;
 
-    /** As many as a JSON body can have. A header of 8 bytes needs far more memory than that. */
+    /** The same limit as for a JSON body. An empty header takes 8 bytes in the body, but far more on the heap. */
     private static final int MAX_REQUEST_HEADERS = HttpLimits.MAX_JSON_VALUES / 2;
 
     private final Bytes body;
@@ -48,6 +48,10 @@ final class BinaryProduceRequest {
     }
 
     private List<RecordWithPartition> readAll() {
+        if (buffer.hasRemaining() && buffer.get(0) == '{') {
+            throw HttpErrorException.badRequest(
+                    "The body looks like JSON. Send it with Content-Type: application/json.");
+        }
         if (buffer.remaining() < Integer.BYTES || buffer.getInt(0) < 1) {
             throw HttpErrorException.badRequest("A binary body must begin with a record count of at least 1.");
         }
@@ -91,7 +95,7 @@ final class BinaryProduceRequest {
     private List<RecordHeader> readHeaders() {
         int count = buffer.getInt();
         if (count < 0 || count > HttpLimits.MAX_RECORD_HEADERS) {
-            throw invalid("headers has " + count + " elements, the limit is " + HttpLimits.MAX_RECORD_HEADERS);
+            throw invalid("the header count is " + count + ", but must be from 0 to " + HttpLimits.MAX_RECORD_HEADERS);
         }
         headersLeft -= count;
         if (headersLeft < 0) {

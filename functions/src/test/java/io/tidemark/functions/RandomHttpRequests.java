@@ -13,6 +13,7 @@ import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RecordHeader;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,11 @@ import java.util.TreeMap;
  * thread-safe.
  */
 final class RandomHttpRequests {
+    /** A binary body with one record, which has no partition, no timestamp, a key, a value and a header. */
+    private static final Bytes BINARY_RECORD = Bytes.wrap(HexFormat.of()
+            .parseHex("00000001" + "ffffffff" + "ffffffffffffffff" + "000000016b" + "0000000176" + "00000001"
+                    + "0000000168" + "ffffffff"));
+
     private static final List<String> METHODS = List.of("GET", "POST", "PUT", "DELETE", "PATCH", "HEAD", "");
     private static final List<String> ODD_TEXTS = List.of(
             "",
@@ -100,11 +106,13 @@ final class RandomHttpRequests {
     GeneratedRequest next() {
         Route route = pick(RouteTable.ON_LAMBDA);
         String method = chance(40) ? pick(METHODS) : route.method();
-        boolean octets = route.operationId().equals("produceBatch");
+        boolean isBatch = route.operationId().equals("produceBatch");
+        boolean octets = isBatch || (route.operationId().equals("produceRecords") && chance(3));
         String target = damage(path(route) + query(route), 12);
         Map<String, String> headers = headers(octets);
         if (octets) {
-            return new GeneratedRequest(method, target, headers, "", Optional.of(damage(batch())));
+            return new GeneratedRequest(
+                    method, target, headers, "", Optional.of(damage(isBatch ? batch() : BINARY_RECORD)));
         }
         String text = chance(2_000) ? " ".repeat(HttpLimits.MAX_CARRIED_BYTES + 1) : damage(body(route), 2);
         return chance(8)

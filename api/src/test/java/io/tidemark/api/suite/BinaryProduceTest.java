@@ -153,13 +153,14 @@ abstract class BinaryProduceTest {
         "00000000, record count of at least 1",
         "80000000, record count of at least 1",
         "7fffffff, the limit is 5000",
+        "7b2276616c7565223a6e756c6c7d, Content-Type: application/json",
         "00000002" + TOMBSTONE + ", Record 2: the body ends",
         "00000001" + TOMBSTONE + "0000, 2 bytes after its last record",
         "00000001" + NULL + "fffffffffffffffe, Record 1: timestamp is -2",
         "00000001" + NULL + NOW + "7fffffff, the length of the key is 2147483647",
         "00000001" + NULL + NOW + NULL + "fffffffe, the length of the value is -2",
-        "00000001" + NULL + NOW + NULL + NULL + "7fffffff, headers has 2147483647 elements",
-        "00000001" + NULL + NOW + NULL + NULL + NULL + ", headers has -1 elements",
+        "00000001" + NULL + NOW + NULL + NULL + "7fffffff, the header count is 2147483647",
+        "00000001" + NULL + NOW + NULL + NULL + NULL + ", but must be from 0 to 1000",
         "00000001" + NULL + NOW + NULL + NULL + "00000001" + NULL + NULL + ", header name is missing",
         "00000001" + NULL + NOW + NULL + NULL + "00000001" + "00000001ff" + NULL + ", not valid UTF-8"
     })

@@ -8,6 +8,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.client.transport.BinaryRecord;
 import io.tidemark.common.Bytes;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.NewRecord;
@@ -144,12 +145,26 @@ final class Probes {
             if (!Bytes.wrap(api.bytes(read)).contains(value)) {
                 throw new CommandFailure("The batch that was read differs from the one that was written.");
             }
+            writeBinaryRecord();
         } catch (ApiRefusal e) {
             if (Check.isForbiddenByGateway(e) && getsThrough(records)) {
                 throw new CommandFailure(SIMPLER_CALL + e.getMessage());
             }
             throw e;
         }
+    }
+
+    /** Writes as the clients do. A gateway can allow other content types on this route than on that of batches. */
+    private void writeBinaryRecord() {
+        BinaryRecord record = BinaryRecord.of(
+                null, randomBytes(1_000), object().put("partition_id", OTHER).put("timestamp", TIME_MS));
+        Bytes body = Bytes.wrap(BinaryRecord.body(List.of(record)));
+        JsonNode stored =
+                api.json(new ApiCall("POST", topic.path() + "/records", Map.of("Content-Type", OCTETS), body, false));
+        expect(
+                "the number of stored records",
+                1,
+                stored.at("/runs/0/record_count").asInt());
     }
 
     void writeValue() {

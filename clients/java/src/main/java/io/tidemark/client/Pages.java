@@ -44,15 +44,14 @@ final class Pages {
     }
 
     /** Returns empty after {@link #close}, and after the interrupt of a follower. */
-    Optional<Page> fetch(ObjectNode request, boolean mayWait) {
+    Optional<Page> fetch(ObjectNode request, boolean mayWait, boolean mayBeBinary) {
         Optional<Page> found = ahead.filter(asked -> asked.request().equals(request))
                 .flatMap(asked -> asked.page().join());
         ahead = Optional.empty();
         Thread caller = Thread.currentThread();
         while (!isEnded(caller)) {
             try {
-                return found.or(() -> Optional.of(
-                        requestInChain(request, /* mayBeBinary= */ false, mayWait ? maxWaitMs : 0, caller)));
+                return found.or(() -> Optional.of(requestNow(request, mayBeBinary, mayWait ? maxWaitMs : 0, caller)));
             } catch (TidemarkException e) {
                 if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
@@ -83,7 +82,7 @@ final class Pages {
                 throw e;
             }
         }
-        return merged.or(() -> fetch(request, false));
+        return merged.or(() -> fetch(request, /* mayWait= */ false, /* mayBeBinary= */ false));
     }
 
     /** If this fails, {@link #fetch} makes the request itself, and so reports the error. */
@@ -129,6 +128,21 @@ final class Pages {
     /** An interrupt ends only a follower. A read would look complete. */
     private boolean isEnded(Thread reading) {
         return isClosed() || (follows && reading.isInterrupted());
+    }
+
+    /** A gateway can reject the binary format. If the error has another cause, the request for JSON reports it. */
+    private Page requestNow(ObjectNode request, boolean mayBeBinary, long waitMs, Thread reading) {
+        if (mayBeBinary && takesBinary) {
+            try {
+                return requestInChain(request, /* mayBeBinary= */ true, waitMs, reading);
+            } catch (TidemarkException e) {
+                takesBinary = false;
+                if (e.isOutage()) {
+                    throw e;
+                }
+            }
+        }
+        return requestInChain(request, /* mayBeBinary= */ false, waitMs, reading);
     }
 
     private Page requestInChain(ObjectNode request, boolean mayBeBinary, long waitMs, Thread reading) {

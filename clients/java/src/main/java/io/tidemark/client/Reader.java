@@ -34,9 +34,6 @@ final class Reader implements Iterator<TopicRecord> {
     private long skipped;
 
     private int pagesWithRecords;
-    /** Whether the current page has records, and the read needs the page after it. */
-    private boolean needsNextPage;
-
     private volatile Map<Integer, Long> heldBack = Map.of();
     private final AtomicLong uncompared = new AtomicLong();
 
@@ -62,7 +59,7 @@ final class Reader implements Iterator<TopicRecord> {
     Cursor fixedStart() {
         Cursor start = position.get();
         return start.isLatest()
-                ? pages.fetch(request(start, Long.MAX_VALUE), false)
+                ? pages.fetch(request(start, Long.MAX_VALUE), /* mayWait= */ false, /* mayBeBinary= */ false)
                         .map(end -> start.at(end.nextToken(), true))
                         .orElse(start)
                 : start;
@@ -168,13 +165,10 @@ final class Reader implements Iterator<TopicRecord> {
         ObjectNode request = request(start, left);
         page.ifPresent(
                 last -> pages.splits().offer(last.page(), request, start.seen(), skipped > 0 ? Long.MAX_VALUE : left));
-        // Only a prefetch asks for the faster binary format, so the second page also goes through one.
-        if (pagesWithRecords == 1 && needsNextPage) {
-            pages.fetchAhead(request);
-        }
-        Optional<Page> fetched = pages.splits().isRunning()
-                ? pages.merge(request, left)
-                : pages.fetch(request, start.token().isPresent() && !start.isLatest());
+        boolean mayWait = start.token().isPresent() && !start.isLatest();
+        boolean mayBeBinary = pagesWithRecords > 0 && !start.isCaughtUp();
+        Optional<Page> fetched =
+                pages.splits().isRunning() ? pages.merge(request, left) : pages.fetch(request, mayWait, mayBeBinary);
         fetched.ifPresent(next -> begin(start, next));
         return fetched.isPresent();
     }
@@ -196,14 +190,13 @@ final class Reader implements Iterator<TopicRecord> {
         PageCursors cursors = new PageCursors(start, fetched);
         page = Optional.of(new Current(start, fetched, cursors));
         moveTo(cursors, 0);
+        // It begins when the program has gone on to a second page, so a small read costs no further request.
         int size = fetched.records().size();
         if (size > 0) {
             pagesWithRecords++;
         }
         boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
-        needsNextPage = size > 0 && hasMore && !pages.splits().takesOver(fetched, Long.MAX_VALUE);
-        // The second page waits until the program asks for it, so that a small read costs no further request.
-        if (pagesWithRecords > 1 && needsNextPage) {
+        if (pagesWithRecords > 1 && size > 0 && hasMore && !pages.splits().takesOver(fetched, Long.MAX_VALUE)) {
             pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));
         }
     }

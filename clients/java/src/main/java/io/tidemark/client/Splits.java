@@ -86,7 +86,8 @@ public final class Splits extends AbstractList<String> {
     }
 
     private static Page fetch(Pages pages, ObjectNode request) {
-        return pages.fetch(request, /* mayWait= */ false).orElseThrow();
+        return pages.fetch(request, /* mayWait= */ false, /* mayBeBinary= */ false)
+                .orElseThrow();
     }
 
     /** Returns the method of {@link Query} that sets a field of the API. */

@@ -150,6 +150,16 @@ final class CursorTest {
     }
 
     @Test
+    void secondPageComesAsJsonIfItsBinaryFormIsRejected() {
+        api.page("'b'", fields(0, "'v'", ""));
+        api.answer(406, "{}");
+        api.page("null", fields(1, "'v'", ""));
+
+        assertThat(api.topic.read(Query.all()).stream()).hasSize(2);
+        assertThat(tokens()).containsExactly("", "b", "b");
+    }
+
+    @Test
     void pageAheadIsFetchedOnceAndObeysTheLimit() {
         for (int n = 0; n < 4; n++) {
             api.page("'t" + n + "'", fields(n, "'v'", ""));

@@ -97,7 +97,9 @@ final class TerraformApiGateway implements AutoCloseable {
         Map<String, String> headers = new TreeMap<>();
         exchange.getRequestHeaders()
                 .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
-        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        byte[] bytes = exchange.getRequestBody().readAllBytes();
+        boolean isBinary = "application/octet-stream".equals(headers.get("content-type"));
+        String body = isBinary ? Base64.getEncoder().encodeToString(bytes) : new String(bytes, StandardCharsets.UTF_8);
         URI uri = exchange.getRequestURI();
         // Decode the path but not the query, as the real API Gateway does.
         String target = uri.getPath()
@@ -105,6 +107,7 @@ final class TerraformApiGateway implements AutoCloseable {
                         .map(query -> "?" + query)
                         .orElse("");
         return TestGatewayEvent.event(exchange.getRequestMethod(), target, headers)
+                .put("isBase64Encoded", isBinary)
                 .put("body", body);
     }
 }

@@ -29,7 +29,7 @@ public final class BinaryRecord implements LineWriter.Content {
         this.bytes = bytes;
     }
 
-    /** The API must see a partition of -1 to reject it, and accepts some times before 1980 only as strings. */
+    /** Returns false for a record that needs JSON, because it has a negative partition or a time before July 1979. */
     public static boolean canExpress(JsonNode others) {
         return others.path("partition_id").asInt() >= 0
                 && !others.path("timestamp").isTextual();
@@ -60,7 +60,7 @@ public final class BinaryRecord implements LineWriter.Content {
     }
 
     /** Returns the body of a request. */
-    static byte[] body(List<BinaryRecord> records) {
+    public static byte[] body(List<BinaryRecord> records) {
         int size = Integer.BYTES;
         for (BinaryRecord record : records) {
             size += record.bytes.length;

@@ -199,7 +199,7 @@ public class LineWriter {
         try {
             byte[] response = api.write(path, headers, body, batch.size(), time);
             String text = new String(response, UTF_8);
-            if (text.startsWith("{\"error_code\":200,\"runs\":")) {
+            if (text.contains("\"runs\":")) {
                 noteRuns(api.parse(response).path("runs"), batch.size());
                 return List.of();
             }
