@@ -128,13 +128,11 @@ final class BatchRecordsValidator {
     }
 
     private String outOfRange(long timestampMs) {
+        String limit = timestampMs > nowMs
+                ? "message.timestamp.after.max.ms allows at most " + rules.timestampAfterMaxMs() + " ms after it"
+                : "message.timestamp.before.max.ms allows at most " + rules.timestampBeforeMaxMs() + " ms before it";
         return "timestamp " + Instant.ofEpochMilli(timestampMs) + " is out of range: the current time is "
-                + Instant.ofEpochMilli(nowMs) + ", and the topic's limits are " + limit(rules.timestampBeforeMaxMs())
-                + " before now, " + limit(rules.timestampAfterMaxMs()) + " after now";
-    }
-
-    private static String limit(long maxMs) {
-        return maxMs == Long.MAX_VALUE ? "no limit" : maxMs + " ms";
+                + Instant.ofEpochMilli(nowMs) + ", and the topic's " + limit;
     }
 
     /**

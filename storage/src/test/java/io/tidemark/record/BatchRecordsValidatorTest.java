@@ -82,7 +82,7 @@ class BatchRecordsValidatorTest {
         assertThat(lenient().within(Long.MAX_VALUE, 60).rejects(raw).message())
                 .endsWith("timestamp 2099-01-01T00:00:00Z is out of range: the current time is "
                         + Instant.ofEpochMilli(NOW_MS)
-                        + ", and the topic's limits are no limit before now, 60 ms after now");
+                        + ", and the topic's message.timestamp.after.max.ms allows at most 60 ms after it");
     }
 
     @Test
