@@ -120,7 +120,8 @@ function fingerprint(value: unknown): string {
   try {
     return ArrayBuffer.isView(value) ? toBase64(value as Uint8Array) : JSON.stringify(value);
   } catch {
-    return toJson(value); // it has a bigint
+    // It has a bigint. toJson would refuse the Infinity that a stored 1e400 becomes.
+    return JSON.stringify(value, (_, each: unknown) => (typeof each === "bigint" ? JSON.rawJSON(String(each)) : each));
   }
 }
 

@@ -145,9 +145,13 @@ export class Writer {
     let bad: [NewRecord, unknown] | undefined;
     // Returns true, or else a promise of whether to go on. An await for each record would halve the rate.
     const add = (given: NewRecord | TopicRecord): true | Promise<boolean> => {
-      const record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
+      const number = taken++;
+      let record = given as NewRecord;
       try {
-        const entry = entryOf(taken++, record, encoding);
+        if (given instanceof TopicRecord) {
+          record = copyOf(given, encoding);
+        }
+        const entry = entryOf(number, record, encoding);
         size += entry.size;
         return (waiting.push(entry) < MAX_RECORDS && size < this.#batchBytes) || storeBatch();
       } catch (problem) {

@@ -54,6 +54,25 @@ test("a copy keeps what the value cannot tell apart", async (t) => {
   assert.deepEqual(api.values(), values);
 });
 
+test("a copy keeps a large integer beside a number that is too large for a double", async (t) => {
+  const api = await start(t);
+  const value = '{"n":9007199254740993,"f":1e400}';
+
+  await api.topic.write(await readOne(api, value));
+
+  assert.deepEqual(api.values(), [value]);
+});
+
+test("a read record that can no longer be encoded is refused like any other", async (t) => {
+  const api = await start(t);
+  const circular = await readOne(api);
+  circular.value.tags.push(circular.value);
+
+  const error = await api.topic.writeAll([{ value: "a" }, circular]).catch((thrown) => thrown);
+
+  assert.deepEqual([error.name, error.stored, [...(error.refused?.keys() ?? [])]], ["WriteError", [0], [1]]);
+});
+
 test("a change of a value is stored", async (t) => {
   const api = await start(t);
   for (const others of [{}, { decoded_value: { data: { price: 1.1, tags: [] } } }]) {
