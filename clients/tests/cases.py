@@ -1111,7 +1111,7 @@ class Reading(Case):
         self.assertEqual(found[len(odd + large) :][: len(odd)], found[: len(odd)])
         self.assertEqual(found[-1]["value"], text("with a schema"))
         forms = [request.headers.get("accept") == "application/octet-stream" for request in self.proxy.requests]
-        self.assertEqual(forms[:2], [False, self.language != "python"])
+        self.assertEqual(forms[:3], [False, *2 * [self.language != "python"]])
 
     def test_cursor_of_the_last_release_goes_on_and_at_the_end_costs_one_request(self):
         self.create()
