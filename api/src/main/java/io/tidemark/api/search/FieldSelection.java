@@ -10,6 +10,7 @@ import io.tidemark.common.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,12 +67,21 @@ public final class FieldSelection {
         }
     }
 
-    /** Works like {@link #of} for a record whose key and value have no schema, or have been replaced by their JSON. */
-    public Bytes ofDecoded(StoredRecord record) {
+    /**
+     * Returns the JSON of each named field in the order of the names, or an empty string if the record lacks the field.
+     *
+     * @param record a record whose key and value have no schema, or have been replaced by their JSON
+     */
+    public List<String> valuesOfDecoded(StoredRecord record) {
         try (Fields fields = scanner.scanDecoded(record)) {
-            return of(fields);
+            List<String> found = new ArrayList<>(paths.size());
+            for (String path : paths.values()) {
+                List<String> values = valuesAt(fields, fields.meant(path));
+                found.add(values.isEmpty() ? "" : FieldNode.joined(values));
+            }
+            return found;
         } catch (TooCostlyException _) {
-            return UNREADABLE;
+            return Collections.nCopies(paths.size(), "");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.page.BinaryPage;
 import io.tidemark.client.page.Page;
 import io.tidemark.client.split.SplitPages;
@@ -67,7 +68,7 @@ public final class TopicPages {
         if (form != Form.JSON && !query.has("split_bytes")) {
             Map<String, String> all = new HashMap<>(headers);
             all.put("Accept", "application/octet-stream, application/json;q=0.5");
-            byte[] response = client.read(path, all, query);
+            byte[] response = client.read(path, all, withoutFields(query));
             Optional<Page> binary = form == Form.COPIED
                     ? BinaryPage.parse(response)
                     : BinaryPage.parseShared(response, form != Form.RAW);
@@ -79,5 +80,10 @@ public final class TopicPages {
             }
         }
         return parse(client.read(path, headers, query));
+    }
+
+    /** The CLI extracts fields from stored bytes itself, because sending them too doubles the CPU time of an export. */
+    private static JsonNode withoutFields(JsonNode query) {
+        return query.<ObjectNode>deepCopy().without("fields");
     }
 }

@@ -62,7 +62,9 @@ final class RecordPrinter {
     /** The fields that are printed in place of key and value. */
     private final List<String> fields;
 
-    private final LogFormats lineFormats;
+    /** Empty without fields, so that a plain read does not load the parser. */
+    private final Optional<PrintedFields> finder;
+
     private final Set<String> unseenFields;
     private final int[] widths;
     private Optional<ReadRecord> example = Optional.empty();
@@ -124,8 +126,12 @@ final class RecordPrinter {
                         "--fields requires field names such as city,user.id, and the format table," + " csv or jsonl");
             }
             ZoneId zone = format == Format.TABLE || format == Format.CSV ? times.zone() : ZoneOffset.UTC;
-            return new RecordPrinter(
-                    Output.of(spec), format, names, LogFormats.of(parse.formats), zone, Terminal.showsOutput());
+            LogFormats lineFormats = LogFormats.of(parse.formats);
+            try {
+                return new RecordPrinter(Output.of(spec), format, names, lineFormats, zone, Terminal.showsOutput());
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(spec.commandLine(), "--fields " + e.getMessage(), e);
+            }
         }
 
         /** A field with the name of one of the first three columns gets its full path, such as value.time. */
@@ -140,7 +146,7 @@ final class RecordPrinter {
         this.out = out;
         this.format = format;
         this.fields = fields;
-        this.lineFormats = lineFormats;
+        this.finder = fields.isEmpty() ? Optional.empty() : Optional.of(new PrintedFields(fields, lineFormats));
         this.unseenFields = new LinkedHashSet<>(fields);
         this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
@@ -243,14 +249,9 @@ final class RecordPrinter {
     }
 
     /** Returns the JSON of each field, or an empty string if the record lacks it. */
-    private String[] fieldsOf(ReadRecord record) {
-        String[] found = new String[fields.size()];
-        if (record.fields().isMissingNode()) {
-            Arrays.setAll(found, i -> LargeRecordFields.find(fields.get(i), record, lineFormats));
-        } else {
-            Arrays.setAll(found, i -> record.fields().path(fields.get(i)).asText());
-        }
-        unseenFields.removeIf(name -> !found[fields.indexOf(name)].isEmpty());
+    private List<String> fieldsOf(ReadRecord record) {
+        List<String> found = finder.orElseThrow().of(record);
+        unseenFields.removeIf(name -> !found.get(fields.indexOf(name)).isEmpty());
         return found;
     }
 
@@ -258,7 +259,7 @@ final class RecordPrinter {
         return fields.isEmpty()
                 ? List.of(record.key().shown(), shownValue(record))
                 : Stream.concat(
-                                Arrays.stream(fieldsOf(record)).map(RecordPrinter::textOf),
+                                fieldsOf(record).stream().map(RecordPrinter::textOf),
                                 record.flags().stream().map(flag -> "(" + flag + ")"))
                         .toList();
     }
@@ -343,10 +344,10 @@ final class RecordPrinter {
         if (fields.isEmpty()) {
             appendParts(parts, json, record);
         } else {
-            String[] values = fieldsOf(record);
+            List<String> values = fieldsOf(record);
             json.append(IntStream.range(0, fields.size())
-                    .filter(i -> !values[i].isEmpty())
-                    .mapToObj(i -> TextNode.valueOf(fields.get(i)) + ":" + values[i])
+                    .filter(i -> !values.get(i).isEmpty())
+                    .mapToObj(i -> TextNode.valueOf(fields.get(i)) + ":" + values.get(i))
                     .collect(Collectors.joining(",", ",\"fields\":{", "}")));
         }
         record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));

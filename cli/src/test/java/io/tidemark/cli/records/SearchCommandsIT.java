@@ -15,8 +15,10 @@ import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -402,6 +404,44 @@ class SearchCommandsIT {
                 .satisfiesExactly(
                         banner -> assertThat(banner).endsWith(",,k0"),
                         took -> assertThat(took).endsWith(",5,k1"));
+    }
+
+    @Test
+    void exportHasTheSameFieldsAsASearch() {
+        post("topics", "{'topic_name':'shapes'}");
+        List<String> values = List.of(
+                "{\"a\":{\"b\":[1,\n 2.50]},\"level\":\"Köln\",\"value\":12345678901234567890}",
+                "{\"a\":[{\"b\":1},{\"b\":null}],\"a.b\":NaN}",
+                "{\"a\":{\"b\":1},",
+                "level=error a.b=\"x y\"",
+                "\"level=warn a=1\"",
+                "a line",
+                "ÿa");
+        for (String value : values) {
+            byte[] bytes = value.getBytes(value.startsWith("ÿ") ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
+            post(
+                    "topics/shapes/records",
+                    "{'key':{'type':'JSON','data':{'k':1}},'headers':[{'name':'h','value':'/w=='},{'name':'h'}],"
+                            + "'value':{'type':'BINARY','data':'"
+                            + Base64.getEncoder().encodeToString(bytes) + "'}}");
+        }
+        String fields = "--fields=a,a.b,level,value,key,key.k,headers.h";
+
+        CommandResult export = run("read", "shapes", fields, "--format=jsonl");
+        CommandResult search = run("read", "shapes", fields, "--format=jsonl", "--where=key.k=1");
+
+        assertThat(export.out())
+                .hasLineCount(values.size())
+                .contains("\"level\":\"warn\"")
+                .isEqualTo(search.out());
+    }
+
+    @Test
+    void overlongFieldNameIsAUsageError() {
+        CommandResult result = run("read", "banners", "--fields=" + "a".repeat(201));
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).contains("--fields can have at most 200 names");
     }
 
     @Test
