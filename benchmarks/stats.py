@@ -30,7 +30,7 @@ FILES = {"plain": DIRECTORY / "log.jsonl", "zstd": DIRECTORY / "log.jsonl.zst"}
 COLUMNS = "{time: 'TIMESTAMP', level: 'VARCHAR', service: 'VARCHAR', user: 'VARCHAR', ms: 'DOUBLE'}"
 
 # From docs/reference/benchmarks.md and prices.md: what a function needs to search a MB, and what a searched GB costs.
-SEARCH_MS, BILLED_MS, FUNCTION_DOLLARS, OTHER_DOLLARS = 16, 20, 0.00046, 0.00025
+SEARCH_MS, BILLED_MS, FUNCTION_DOLLARS, OTHER_DOLLARS = 16, 20, 0.00046, 0.00014
 
 AVERAGE: dict[str, Any] = {"by": "minute", "group_by": "service", "numbers": "ms"}
 AVERAGE_SQL = "SELECT date_trunc('minute', time), service, avg(ms), count(*) FROM {} GROUP BY ALL"

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Nightly
 final class MaintenanceAtScaleTest {
-    /** For a merge on Lambda; see docs/reference/benchmarks.md. */
+    /** For a merge into an uncompressed segment on Lambda; see docs/reference/limits.md. */
     static final double CPU_MS_PER_MB = 45;
 
     /** Thirty of these are too large for the table. */
