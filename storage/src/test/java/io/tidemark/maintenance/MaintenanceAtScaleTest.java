@@ -11,6 +11,7 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -40,6 +42,10 @@ final class MaintenanceAtScaleTest {
 
     /** Thirty of these are too large for the table. */
     private static final Bytes BATCH = SweepEnvironment.batch(1, 2, 3, 4, 5, 6, 7, 8, 9);
+
+    /** The simulated time follows the stored bytes, and the tiny batch compresses far better than real records. */
+    private static final Map<String, String> CONFIGS =
+            Map.of("retention.ms", "-1", TopicConfig.SEGMENT_COMPRESSION, "none");
 
     private static final int RECORDS = 9;
     private static final double BATCH_MB = 4;
@@ -91,7 +97,7 @@ final class MaintenanceAtScaleTest {
     private static Result simulate(int mbPerSecond, int helpers) throws InterruptedException {
         SweepEnvironment env = new SweepEnvironment(3);
         List<Topic> topics = IntStream.range(0, 3)
-                .mapToObj(i -> env.create("t" + i, mbPerSecond))
+                .mapToObj(i -> env.create("t" + i, mbPerSecond, CONFIGS))
                 .toList();
         SimulatedFunctions functions = new SimulatedFunctions(
                 env,

@@ -25,6 +25,7 @@ import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SegmentCompression;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -52,6 +53,10 @@ final class SharedWorkTest {
     private static final Duration CLAIM = MaintenanceRunner.MAX_RUN_TIME.plusMinutes(1);
     private static final int APPENDS = 4;
 
+    /** The tests compare downloaded bytes. Compressed, the segments of these records would count for almost nothing. */
+    private static final Map<String, String> CONFIGS =
+            Map.of("cleanup.policy", "compact", TopicConfig.SEGMENT_COMPRESSION, "none");
+
     private final SweepEnvironment env = new SweepEnvironment(5);
     private final SimulatedFunctions functions = functionsOf(env);
 
@@ -66,7 +71,7 @@ final class SharedWorkTest {
         NewRecord same =
                 new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.of(Bytes.wrap(new byte[200])), List.of());
         for (int i = 0; i < topics; i++) {
-            Topic topic = env.create("t" + i, partitions, Map.of("cleanup.policy", "compact"));
+            Topic topic = env.create("t" + i, partitions, CONFIGS);
             for (int partition = 0; partition < partitions; partition++) {
                 ids.add(topic.partition(partition));
                 batches.add(new PartitionBatch(
