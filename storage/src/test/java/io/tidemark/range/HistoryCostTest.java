@@ -38,7 +38,8 @@ final class HistoryCostTest {
         }
         log.merge();
 
-        assertThat(costOfSearch()).isEqualTo(new Cost(3, 13, 66));
+        // The segments are compressed, so each GET covers several MB of records.
+        assertThat(costOfSearch()).isEqualTo(new Cost(3, 13, 21));
     }
 
     private Cost costOfSearch() {
