@@ -223,6 +223,16 @@ class Writing(Case):
         self.assertEqual(answer["stored"], [])
         self.assertIn(len(answer["refused"]) + len(answer["unknown"]), range(1, 100))
 
+    def test_no_attempt_begins_just_before_the_timeout(self):
+        self.create()
+        self.proxy.requests.clear()
+        self.proxy.fate = lambda _: (429, {}, {"Retry-After": "1"})
+
+        # A loaded machine can use up the time during the first attempt.
+        self.fails("429|the request timed out", "write", record={"value": text("a")}, connect={"timeout_ms": 1200})
+
+        self.assertEqual(len(self.proxy.requests), 1)
+
     def test_create_does_nothing_if_the_topic_exists_even_without_the_right(self):
         self.do("create", partitions=3, retention="30d")
         self.do("create", partitions=1)
@@ -945,6 +955,7 @@ class LogLines(Case):
         )
         self.assertIn('"backup"', json.dumps(self.do("stats", query=query | {"group_by": ["name"]})["groups"]))
 
+    @only_on("server")
     def test_fields_come_with_each_record_of_a_read_a_follower_and_a_split(self):
         self.create()
         self.write(*self.LINES[:3], '{"level":7,"user":{"id":[1]}}')
@@ -964,9 +975,11 @@ class LogLines(Case):
         self.assertEqual(len(self.proxy.requests), 4)
 
     def one_record_a_page(self, request):
+        """Changes the body, so a gateway that checks signatures would reject the request."""
         request.body = json.dumps(json.loads(request.body) | {"limit": 1}).encode()
         return PASS
 
+    @only_on("server")
     def test_read_counts_the_unparsed_records_of_all_pages(self):
         self.create()
         self.write(*2 * self.LINES)

@@ -10,6 +10,7 @@ export const OUTAGE_PAUSE_MS = 2000;
 
 /** API Gateway ends a request after 30 seconds. */
 const ATTEMPT_MS = 35_000;
+const SHORTEST_ATTEMPT_MS = 200;
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 5000;
 /** A URL that has never answered is probably wrong, so its error comes soon. */
@@ -39,6 +40,10 @@ export function segment(name: string): string {
   }
   return encodeURIComponent(name);
 }
+
+/** An attempt just before the deadline would time out, and its error would hide the real cause. */
+export const hasTimeToRetry = (pause: number, deadline: number): boolean =>
+  performance.now() + pause + SHORTEST_ATTEMPT_MS < deadline;
 
 export const pauseMs = (attempt: number): number =>
   Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (attempt - 1)) * (0.5 + Math.random() / 2);
@@ -158,7 +163,7 @@ export class Http {
       const pause = askedPauseMs + pauseMs(attempt);
       const isSafe = error.isTemporary && (repeatable || !mayHaveApplied);
       const isUnheardOf = !this.#hasAnswered && attempt >= ATTEMPTS_BEFORE_CONTACT;
-      if (!isSafe || isUnheardOf || performance.now() + pause >= deadline) {
+      if (!isSafe || isUnheardOf || !hasTimeToRetry(pause, deadline)) {
         throw error;
       }
       await sleep(pause, signal);

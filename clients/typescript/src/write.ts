@@ -4,7 +4,7 @@ import type * as Api from "./api-types.ts";
 import { asSent, bodyOf, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.ts";
 import { randomText } from "./encoding.ts";
 import { messageOf, TidemarkError, warn } from "./errors.ts";
-import { type Http, pauseMs, sleep } from "./http.ts";
+import { hasTimeToRetry, type Http, pauseMs, sleep } from "./http.ts";
 import { type NewRecord, type Position, TopicRecord } from "./records.ts";
 
 export const MAX_RECORDS = 5000;
@@ -246,7 +246,7 @@ export class Writer {
         !batch.length ||
         !isKnown ||
         !errors.every((error) => error.isTemporary) ||
-        performance.now() + pause >= deadline
+        !hasTimeToRetry(pause, deadline)
       ) {
         return this.#failAll(failures);
       }

@@ -20,6 +20,7 @@ OUTAGE_PAUSE_S = 2.0
 
 # API Gateway ends a request after 30 seconds.
 _ATTEMPT_S = 35.0
+_SHORTEST_ATTEMPT_S = 0.2
 _CONNECT_S = 5.0
 _FIRST_PAUSE_S = 0.05
 _LONGEST_PAUSE_S = 5.0
@@ -37,6 +38,11 @@ def segment(name: str) -> str:
     if name in ("", ".", ".."):
         raise ValueError(f"{name!r} is not a valid name.")
     return quote(name, safe="")
+
+
+def has_time_to_retry(pause: float, deadline: float) -> bool:
+    """An attempt just before the deadline would time out, and its error would hide the real cause."""
+    return time.monotonic() + pause + _SHORTEST_ATTEMPT_S < deadline
 
 
 def pause_s(attempt: int) -> float:
@@ -169,7 +175,7 @@ class Http:
             pause = asked_pause_s + pause_s(attempt)
             is_safe = error._is_temporary and (repeatable or not may_have_applied)
             is_unheard_of = not self._has_answered and attempt >= _ATTEMPTS_BEFORE_CONTACT
-            if not is_safe or is_unheard_of or time.monotonic() + pause >= deadline:
+            if not is_safe or is_unheard_of or not has_time_to_retry(pause, deadline):
                 raise error
             (cancellation or time).sleep(pause)
             if cancellation and cancellation.is_cancelled:

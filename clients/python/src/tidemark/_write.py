@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from ._encoder import Encoder, Entry, body_of
 from ._errors import TidemarkError
-from ._http import Http, pause_s
+from ._http import Http, has_time_to_retry, pause_s
 from ._json import to_json
 from ._log import warn
 from ._records import NewRecord, Position, _RepeatedPosition
@@ -141,7 +141,7 @@ class Writer:
             elif len(batch) > 1 and self._may_halve(errors):
                 self._halve(batch, errors)
                 return
-            elif all(error._is_temporary for error in errors) and time.monotonic() + pause_s(attempt) < deadline:
+            elif all(error._is_temporary for error in errors) and has_time_to_retry(pause_s(attempt), deadline):
                 time.sleep(pause_s(attempt) if batch else 0)
                 continue
             else:

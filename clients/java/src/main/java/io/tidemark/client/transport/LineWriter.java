@@ -144,7 +144,7 @@ public class LineWriter {
                     || !failures.stream()
                             .allMatch(failure -> failure.thrown().isEmpty()
                                     && failure.problem().isTemporary())
-                    || pauseNanos >= endNanos - System.nanoTime()
+                    || !Retrier.hasTimeToRetry(pauseNanos, endNanos)
                     || Thread.currentThread().isInterrupted()) {
                 return failures;
             }

@@ -20,6 +20,7 @@ import javax.net.ssl.SSLException;
 /** Sends a request again if it had no effect, or if it may be repeated and its outcome is unknown. Thread-safe. */
 public final class Retrier {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(200);
     private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
 
     /** A write on condition has met an open transaction, or a busy partition. */
@@ -122,7 +123,7 @@ public final class Retrier {
                     && last.response().filter(isLast).isEmpty()
                     && (request.isRepeatable() || !mayHaveApplied)
                     && attempt < (hasAnswered ? patience.attempts() : patience.attemptsBeforeContact())
-                    && pauseNanos < endNanos - System.nanoTime()) {
+                    && hasTimeToRetry(pauseNanos, endNanos)) {
                 LockSupport.parkNanos(pauseNanos);
                 if (!Thread.currentThread().isInterrupted()) {
                     continue;
@@ -130,6 +131,11 @@ public final class Retrier {
             }
             return new Outcome(last.response(), last.problem(), last.isTemporary(), mayHaveApplied);
         }
+    }
+
+    /** An attempt just before the end would time out, and its error would hide the real cause. */
+    static boolean hasTimeToRetry(long pauseNanos, long endNanos) {
+        return pauseNanos < endNanos - System.nanoTime() - SHORTEST_ATTEMPT.toNanos();
     }
 
     /** Returns a time that doubles with each attempt, with jitter. */
