@@ -6,6 +6,7 @@ Listens on a free port and prints it. Accepts the credentials in AWS_ACCESS_KEY_
 AWS_SESSION_TOKEN, and the access key AKIAUSER with the same secret and without a token. Answers 403 to all other requests.
 """
 
+import hashlib
 import http.server
 import json
 import os
@@ -43,6 +44,10 @@ def problem(method, target, headers, body):
     age = datetime.now(timezone.utc) - datetime.strptime(time, "%Y%m%dT%H%M%S%z")
     if abs(age) > timedelta(minutes=5):
         return "Signature expired"
+    # botocore signs this header in place of the body's hash, without checking it.
+    body_hash = hashlib.sha256(body).hexdigest()
+    if headers.get("X-Amz-Content-SHA256", body_hash) != body_hash:
+        return "The signed hash does not match the body."
 
     path, _, query = target.partition("?")
     request = AWSRequest(

@@ -51,7 +51,8 @@ final class ThrottledRoutesTest {
             POST topics/t/records {'partition_id':1,'key':{'type':'JSONSCHEMA','schema':'{}','data':1}}
             POST topics/t/records:batch {'entries':[{'id':'a','partition_id':1},{'id':'b','partition_id':2}]}
             POST topics/t/values?key=k tea
-            POST topics/t/otlp/v1/logs {'resourceLogs':[{'scopeLogs':[{'logRecords':[{}]}]}]}
+            POST topics {'topic_name':'logs'}
+            POST topics/logs/otlp/v1/logs {'resourceLogs':[{'scopeLogs':[{'logRecords':[{}]}]}]}
             POST topics/t/partitions/0/records $batch
             POST producers {}
             POST topics/t/records {'partition_id':0,$producer,'base_sequence':0}
