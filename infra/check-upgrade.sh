@@ -21,6 +21,11 @@ mock_provider "aws" {
   source = "./mocks"
 }
 
+mock_provider "aws" {
+  alias  = "released"
+  source = "./released/tests/mocks"
+}
+
 variables {
   package_file     = "./function.zip"
   alarm_topic_arns = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
@@ -28,6 +33,7 @@ variables {
 
 run "release" {
   state_key = "deployment"
+  providers = { aws = aws.released }
   module {
     source = "./released"
   }
