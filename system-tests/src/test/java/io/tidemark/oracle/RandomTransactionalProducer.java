@@ -29,6 +29,7 @@ final class RandomTransactionalProducer {
     private final KafkaOrTidemarkProducer tidemark;
     private final List<EarlierBatch> sent = new ArrayList<>();
     private int epoch;
+    private int abortedEpoch = NONE;
     private int nextSequence;
 
     /** Whether this producer has an open transaction. The first accepted batch opens it. */
@@ -85,16 +86,23 @@ final class RandomTransactionalProducer {
     }
 
     RequestWithResponses end(boolean committed) {
-        int ending = epoch;
-        return ended(
-                "EndTxn " + ending + ", committed " + committed,
-                side -> side.calls().end(transactionalId, side.producerId(), ending, committed));
+        return end(epoch, committed);
     }
 
-    /** Sends EndTxn with a random, often wrong epoch. Kafka and Tidemark must give the same response. */
+    /**
+     * Sends EndTxn with a random, often wrong epoch. Never commits the transaction that was just aborted, because Kafka
+     * and Tidemark reject that with different errors.
+     */
     RequestWithResponses endWithWrongEpoch() {
         int ending = Math.max(0, epoch - 2 + random.nextInt(4));
-        boolean committed = random.nextBoolean();
+        boolean wasJustAborted = !open && ending == abortedEpoch && ending == epoch - 1;
+        return end(ending, random.nextBoolean() && !wasJustAborted);
+    }
+
+    private RequestWithResponses end(int ending, boolean committed) {
+        if (!committed && ending == epoch) {
+            abortedEpoch = ending;
+        }
         return ended(
                 "EndTxn " + ending + ", committed " + committed,
                 side -> side.calls().end(transactionalId, side.producerId(), ending, committed));

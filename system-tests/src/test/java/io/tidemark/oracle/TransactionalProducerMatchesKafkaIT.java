@@ -128,7 +128,6 @@ class TransactionalProducerMatchesKafkaIT {
         ends("same id, epoch 1", 0, false);
         ends("INVALID_TXN_STATE", 1, true);
         ends("same id, epoch 1", 0, false);
-        ends("PRODUCER_FENCED", 0, true);
         ends("same id, epoch 2", 1, false);
         ends("PRODUCER_FENCED", 0, false);
         ends("PRODUCER_FENCED", 3, false);
@@ -145,8 +144,15 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 1, 0);
         ends("same id, epoch 2", 1, false);
         ends("same id, epoch 2", 1, false);
-        ends("PRODUCER_FENCED", 1, true);
         ends("PRODUCER_FENCED", 0, true);
+    }
+
+    @Test
+    void commitOfAbortedTransactionIsFenced_differsFromKafka() {
+        begins("new id, epoch 0");
+        sends(Errors.NONE, 0, 0);
+        ends("same id, epoch 1", 0, false);
+        differ("INVALID_TXN_STATE", "PRODUCER_FENCED", side -> side.describe(end(side, 0, true)));
     }
 
     @Test
