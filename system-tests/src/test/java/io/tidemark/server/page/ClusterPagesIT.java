@@ -53,7 +53,7 @@ class ClusterPagesIT extends PageWithLogins {
     @CsvSource({
         "admin, secret, already a user",
         "*, secret, is reserved",
-        "a b, secret, without spaces",
+        "a b, secret, no spaces",
         ".., secret, cannot send the name",
         "bob, other, passwords do not match"
     })
