@@ -29,7 +29,8 @@ final class RecordStarts {
     private static final int MIN_SUSPECT_LINES = 5;
 
     /** A zone or AM can follow without a space. More digits show a network address. */
-    private static final Pattern CLOCK = Pattern.compile("\\d{1,2}:\\d{1,2}:\\d{1,2}(?!\\d|\\p{XDigit}+\\b|:\\w\\w:)");
+    private static final Pattern CLOCK =
+            Pattern.compile("\\d{1,2}:\\d{1,2}:\\d{1,2}(?!\\d|\\p{XDigit}+\\b|:\\p{XDigit}{2}:)");
 
     static final Pattern MANY_DIGITS = Pattern.compile("\\d(?:\\D{0,5}+\\d){6}");
     private static final Pattern HEX_ID = Pattern.compile("\\b(?=[\\d-]{0,40}[a-f])[\\da-f-]{16,}+\\b");

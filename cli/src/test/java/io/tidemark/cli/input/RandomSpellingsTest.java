@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.Zstd;
 import io.tidemark.Exhaustive;
@@ -151,6 +152,14 @@ class RandomSpellingsTest {
         assertThat(loaded.summary().notes())
                 .contains("lines with a timestamp in a different position or format, joined to the previous record: 2"
                         + " (first on line 2)");
+    }
+
+    /** Its first line begins with "host7 Mar 10:12:6:0Z:". */
+    @Test
+    void unpaddedTimeAfterAColonIsNotTakenForANetworkAddress() {
+        assertThatThrownBy(() -> load(new RandomFile(609_614_825)))
+                .isInstanceOf(InputException.class)
+                .hasMessageContaining("seems to have a time");
     }
 
     private Loaded load(RandomFile file) {
