@@ -199,9 +199,14 @@ final class ExpandingInputsIT {
 
         start(heap);
 
-        assertThat(post(MAINTAIN, "{}").join().statusCode()).isEqualTo(200);
-        assertThat(get("/metrics").join().body())
-                .contains("tidemark_table_rows_total 18.0", "tidemark_table_rows_with_error_total 2.0");
+        // On a busy machine, one run does not have the time to copy all records.
+        String metrics = ConditionWaiter.until(
+                () -> {
+                    assertThat(post(MAINTAIN, "{}").join().statusCode()).isEqualTo(200);
+                    return get("/metrics").join().body();
+                },
+                text -> text.contains("tidemark_table_rows_total 18.0"));
+        assertThat(metrics).contains("tidemark_table_rows_with_error_total 2.0", "tidemark_table_failures_total 0.0");
         assertThat(get(TOPICS + "t/records?limit=2").join().body()).contains("\"too_large\":true");
         assertThat(get(TOPICS + "t/partitions/0/records?offset=1").join().statusCode())
                 .isEqualTo(413);
