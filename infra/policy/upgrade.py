@@ -16,8 +16,8 @@ def main(release: str, events_file: str) -> None:
     actions = {change["address"]: change["change"]["actions"] for change in plan["resource_changes"]}
     if "create" in actions["aws_dynamodb_table.log"]:
         sys.exit(f"infra: the plan does not start from the state of {release}")
-    # A terraform_data exists only in the state, so nothing is lost with it.
-    destroyed = [name for name, does in actions.items() if does == ["delete"] and not name.startswith("terraform_data.")]
+    # The changelog announces this one. It exists only in the state, so nothing is lost with it.
+    destroyed = [name for name, does in actions.items() if does == ["delete"] and name != "terraform_data.same_code"]
     if destroyed:
         sys.exit(f"infra: the upgrade from {release} destroys {', '.join(destroyed)}. Add moved blocks to the module.")
     print(f"infra: the upgrade from {release} keeps its resources")
