@@ -128,11 +128,14 @@ final class RollingUpgradeIT {
         append(writer, "prices", records);
         prices += 2 * KEYS;
 
-        // A run seals and merges all its topics before it compacts. On a slow emulator, the busy ones use up its time.
-        maintain(maintainer, "prices", "jobs", TopicCopier.INPUT, TopicCopier.OUTPUT);
+        maintain(maintainer, """
+            {"topics":["prices","jobs","%s","%s"]}""".formatted(TopicCopier.INPUT, TopicCopier.OUTPUT));
         List<Integer> left = ConditionWaiter.until(
                 () -> {
-                    maintain(maintainer, "prices");
+                    // On a slow emulator, a run can use up its time before it reaches the compaction.
+                    for (String step : List.of("seal", "merge", "compact")) {
+                        maintain(maintainer, "{\"topics\":[\"prices\"],\"steps\":[\"" + step + "\"]}");
+                    }
                     return values(writer, "prices");
                 },
                 values -> values.size() <= KEYS);
@@ -146,10 +149,10 @@ final class RollingUpgradeIT {
             {"partition_id":0,"key":{"type":"STRING","data":"ann"}}"""));
     }
 
-    private static void maintain(ReleaseHost host, String... topics) {
+    private static void maintain(ReleaseHost host, String event) {
         HttpRequest request = HttpRequest.newBuilder(
                         host.url().resolve("/2015-03-31/functions/maintenance/invocations"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"topics\":[\"" + String.join("\",\"", topics) + "\"]}"))
+                .POST(HttpRequest.BodyPublishers.ofString(event))
                 .build();
         JsonNode report = answer(() -> {
             try (HttpClient client = HttpClient.newHttpClient()) {
