@@ -238,7 +238,8 @@ final class IamActionCollector {
                 TOPICS + "/kept/records:batch",
                 "{\"entries\":[" + newKey + "],\"condition\":{\"scope\":\"key\",\"end_offset\":" + start + "}}");
         call("POST", TOPICS + "/kept/values?timestamp=1000", "tea");
-        call("POST", TOPICS + "/kept/otlp/v1/logs", "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[{}]}]}]}");
+        call("POST", TOPICS + "/kept/otlp/v1/logs", """
+            {"resourceLogs":[{"scopeLogs":[{"logRecords":[{"timeUnixNano":"1000000000"}]}]}]}""");
         call(TestGatewayEvent.post(TOPICS + "/kept/partitions/0/records", batch()));
         ObjectNode repeatable = TestGatewayEvent.event(
                 "POST", TOPICS + "/kept/records", Map.of("content-type", JSON, "idempotency-key", "order 9"));
