@@ -83,6 +83,14 @@ class LoginFloodIT {
                 "--oidc-audience=" + TestIssuer.AUDIENCE,
                 "--oidc-jwks=" + issuer.options().keys());
         server.url();
+        // The first login loads many classes on both sides. On a busy machine, that takes longer than a login may.
+        ConditionWaiter.holds("a first login succeeds", () -> {
+            try (RawClient _ = loggedIn()) {
+                return true;
+            } catch (IOException _) {
+                return false;
+            }
+        });
     }
 
     @AfterAll
