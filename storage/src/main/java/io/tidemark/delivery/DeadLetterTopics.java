@@ -7,6 +7,7 @@ import io.tidemark.common.KafkaError;
 import io.tidemark.common.ResultOrError;
 import io.tidemark.log.ErasedKeys;
 import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -18,6 +19,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.topic.DeadLetterNames;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -86,7 +88,7 @@ public final class DeadLetterTopics {
 
     /** Appends a record, which was read from the partition {@code read}, to the topic for dead letters. */
     ResultOrError<?> append(
-            TopicName topic, Topic source, TopicPartition read, DeliveredRecord delivered, String error) {
+            TopicName topic, Topic source, ResolvedPartition read, DeliveredRecord delivered, String error) {
         StoredRecord record = delivered.record();
         List<RecordHeader> headers = new ArrayList<>(withoutOurs(record.headers()));
         headers.add(header(TOPIC, delivered.source().topic().value()));
@@ -95,7 +97,8 @@ public final class DeadLetterTopics {
         headers.add(header(ERROR, error));
         headers.add(header(TOPIC_ID, source.id().toString()));
         NewRecord deadLetter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
-        return append(topic, read, Map.of(record.offset(), deadLetter));
+        TopicPartition name = new TopicPartition(read.topic().name(), read.id().partition());
+        return append(topic, name, read.topic().id(), Map.of(record.offset(), deadLetter));
     }
 
     /**
@@ -105,9 +108,11 @@ public final class DeadLetterTopics {
      * <p>Fails with a retriable error if a record has been deleted and may also have been erased. The caller's retry
      * reads the log again, and treats the record like any other that was deleted before its delivery.
      *
+     * @param readTopicId the id that the topic of {@code read} had when the records were read
      * @param deadLetters by the offset that their record has in the partition {@code read}
      */
-    public ResultOrError<?> append(TopicName topic, TopicPartition read, Map<Long, NewRecord> deadLetters) {
+    public ResultOrError<?> append(
+            TopicName topic, TopicPartition read, TopicId readTopicId, Map<Long, NewRecord> deadLetters) {
         return PartitionErrorConverter.guard(topic, () -> {
             TreeMap<Long, NewRecord> kept = new TreeMap<>(deadLetters);
             ErasedKeys.Check check = erased.check(kept.firstKey());
@@ -120,7 +125,9 @@ public final class DeadLetterTopics {
             boolean mayBeErased = kept.entrySet().stream()
                     .anyMatch(each -> check.cannotTell(
                             read, each.getKey(), each.getValue().key()));
-            if (mayBeErased) {
+            // Erasure requests are deleted with their topic. So the check was valid only if the topic still exists now.
+            boolean hasKeys = kept.values().stream().anyMatch(each -> each.key().isPresent());
+            if (mayBeErased || (hasKeys && !exists(read.topic(), readTopicId))) {
                 return ResultOrError.failure(
                         KafkaError.KAFKA_STORAGE_ERROR,
                         "The record was deleted during its delivery, and its key may have been erased.");
@@ -141,6 +148,11 @@ public final class DeadLetterTopics {
                                 each.source(),
                                 each.sourceOffset(),
                                 each.record().key()));
+    }
+
+    private boolean exists(TopicName name, TopicId id) {
+        return topics.describe(name) instanceof ResultOrError.Success<Topic>(var found)
+                && found.id().equals(id);
     }
 
     private ResultOrError<BatchAppendResult> write(TopicName topic, List<NewRecord> deadLetters) {

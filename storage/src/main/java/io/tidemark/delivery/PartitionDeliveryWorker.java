@@ -549,7 +549,7 @@ record PartitionDeliveryWorker(
                 ResultOrError<?> stored = deadLetters.append(
                         subscription.deadLetters().orElseThrow(),
                         source,
-                        new TopicPartition(subscription.topic(), id.partition().partition()),
+                        partition,
                         decision.deadLetter().get(),
                         after.attempts().lastError());
                 if (stored instanceof ResultOrError.Failure<?> refused) {

@@ -41,10 +41,7 @@ public final class ErasedKeys {
      * @param unknownBelow a record below this offset may have been erased by a request whose key is no longer known.
      *     All such records have been deleted from the log.
      */
-    private record Erasures(Map<Bytes, Long> tombstones, long unknownBelow) {
-        /** The requests are deleted together with their topic. */
-        static final Erasures OF_DELETED_TOPIC = new Erasures(Map.of(), Long.MAX_VALUE);
-    }
+    private record Erasures(Map<Bytes, Long> tombstones, long unknownBelow) {}
 
     public ErasedKeys(ItemStore items, TopicAndPartitionFinder partitions, PartitionFetcher fetcher) {
         this.partitions = partitions;
@@ -75,9 +72,10 @@ public final class ErasedKeys {
         }
 
         /**
-         * Returns whether the record may have been erased although {@link #covers} is false, because its topic or a
-         * later tombstone has been deleted. The record has then been deleted too, so this matters only to a caller that
-         * has kept it in memory, such as during the invocation of a function.
+         * Returns whether the record may have been erased although {@link #covers} is false, because a later
+         * tombstone has been deleted. The record has then been deleted too, so this matters only to a caller that has
+         * kept it in memory, such as during the invocation of a function. That caller must also check that the topic
+         * has not been deleted.
          */
         public boolean cannotTell(TopicPartition partition, long offset, Optional<Bytes> key) {
             return key.isPresent() && offset < erasuresOf(partition).unknownBelow();
@@ -107,7 +105,7 @@ public final class ErasedKeys {
             case ResultOrError.Success<ResolvedPartition>(var found) ->
                 findKeys(name, ErasureRequests.read(items, found.id()).where(request -> request.offset() >= from));
             // The lookup returns an error only if the partition does not exist. A failure of the store throws.
-            case ResultOrError.Failure<ResolvedPartition> _ -> Erasures.OF_DELETED_TOPIC;
+            case ResultOrError.Failure<ResolvedPartition> _ -> new Erasures(Map.of(), 0);
         };
     }
 

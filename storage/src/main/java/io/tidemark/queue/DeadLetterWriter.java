@@ -75,6 +75,7 @@ record DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTo
             ResultOrError<?> appended = topics.append(
                     topic.get(),
                     partition.queue().topicPartition(partition.number()),
+                    partition.queue().topic().id(),
                     batch.stream()
                             .collect(toMap(
                                     record -> record.record().offset(),

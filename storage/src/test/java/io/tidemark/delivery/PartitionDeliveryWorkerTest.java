@@ -7,6 +7,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.admin.NewTopic;
 import io.tidemark.common.Bytes;
 import io.tidemark.common.RequestDeadline;
 import io.tidemark.delivery.SubscriberInvoker.Response;
@@ -167,6 +168,27 @@ final class PartitionDeliveryWorkerTest {
         failRecordOfAnn(() -> {
             erase("ann");
             value(env.process.topics().delete(TOPIC));
+        });
+
+        assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void erasedRecordWhoseTopicIsDeletedByAnotherProcessDuringItsCallBecomesNoDeadLetter() {
+        failRecordOfAnn(() -> {
+            erase("ann");
+            value(env.log.process().topics().delete(TOPIC));
+        });
+
+        assertThat(env.deadLetters()).isEmpty();
+    }
+
+    @Test
+    void erasedRecordWhoseTopicIsRecreatedDuringItsCallBecomesNoDeadLetter() {
+        failRecordOfAnn(() -> {
+            erase("ann");
+            value(env.process.topics().delete(TOPIC));
+            value(env.process.topics().create(new NewTopic(TOPIC.value(), Optional.of(1), Map.of())));
         });
 
         assertThat(env.deadLetters()).isEmpty();

@@ -23,6 +23,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.Collections;
@@ -185,10 +186,11 @@ final class CallSource {
     /** Appends a new dead letter for each one that has failed again, up to the first that is refused. */
     Optional<RefusedDeadLetter> appendFailed(DeadLetterCall deadLetters, Response response, long nowMs) {
         TopicName topic = deadLetters.after().topic();
+        TopicId topicId = deadLetters.after().deadLetters();
         for (Map.Entry<Long, NewRecord> deadLetter :
                 deadLetters.failedAgain(response, nowMs).entrySet()) {
             // Together, the dead letters could be larger than the topic allows.
-            if (log.deadLetters().append(topic, new TopicPartition(topic, 0), Map.ofEntries(deadLetter))
+            if (log.deadLetters().append(topic, new TopicPartition(topic, 0), topicId, Map.ofEntries(deadLetter))
                     instanceof ResultOrError.Failure<?> failure) {
                 return Optional.of(new RefusedDeadLetter(deadLetter.getKey(), failure.details()));
             }
